@@ -12,8 +12,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The indexes of one release's lines, and their oracle. The later release removes one index, adds one, changes the
- * function of one, and makes one unique. Any member that runs a handler must answer every lookup correctly.
+ * Declares the indexes that one release of the simulated application has on the table {@link #LINES}, and checks their
+ * scans against the table's rows. The later release removes one index, adds one, changes the function of one, and makes
+ * one unique. Any member that runs a handler must answer every lookup correctly.
  */
 record LineIndexes(List<Ordering> orderings, boolean hasUniqueNonces) {
     static final Table<Long, Line> LINES = Table.of("lines", Long.class, Line.class);

@@ -17,8 +17,8 @@ final class GoldenChangesTest {
     void datedWritesAreEncodedAsTheGoldenBytes() {
         Inputs dated = Inputs.forReplay();
         dated.recordDate(1_000);
-        Changes changes = Changes.dated(true, new SqlCode("3.1", false));
-        changes.add(new Write("X", List.of(), 4, null, dated, 2, new RowChecksum(0x0a0b0c0d, false)));
+        Changes changes = Changes.dated(/* hasForeignKeys= */ true, new SqlCode("3.1", /* hasExtensions= */ false));
+        changes.add(new Write("X", List.of(), 4, null, dated, 2, new RowChecksum(0x0a0b0c0d, /* isSampled= */ false)));
         changes.add(new Write("X", List.of(), 0, null, Inputs.forReplay(), 3, null));
 
         assertThat(changes.toBytes()).isEqualTo(GOLDEN);

@@ -13,6 +13,7 @@ import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
 
+/** Checks that a result which {@link Rows} buffers in memory stays within the memory budget of calls. */
 final class RowsTest {
     /** Has a budget of 1 MiB. */
     private final CallMemory memory = new CallMemory(3 << 19);

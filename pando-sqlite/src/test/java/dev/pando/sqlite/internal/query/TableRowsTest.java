@@ -46,6 +46,7 @@ final class TableRowsTest {
         member.close();
     }
 
+    /** Returns up to two rows. {@code after} and {@code before} are positions from other pages, or empty. */
     private JsonNode page(String table, List<String> prefix, String after, String before) {
         return JsonService.of(SERVICE.queryType().queries())
                 .orElseThrow()

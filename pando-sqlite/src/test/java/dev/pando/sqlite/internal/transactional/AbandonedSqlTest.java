@@ -33,7 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** An abandoned handler leaves SQLite's connections to the handlers after it. */
+/**
+ * Checks that a handler which exceeds its timeout, and which the member therefore <i>abandons</i>, neither blocks
+ * SQLite's connections for later handlers nor can use them again.
+ */
 @Tag("extended")
 @Tag("real-clock")
 final class AbandonedSqlTest {
@@ -170,7 +173,7 @@ final class AbandonedSqlTest {
 
     @Test
     void waitingQueryWithEndlessSqlFailsAtTheTimeout() {
-        assertThatThrownBy(() -> notes.await(new Stall(true), any -> true, RealClock.TIMEOUT))
+        assertThatThrownBy(() -> notes.await(new Stall(/* isInSql= */ true), any -> true, RealClock.TIMEOUT))
                 .isInstanceOf(QueryFailedException.class)
                 .hasMessageContaining("timeout of 2000 ms");
 
@@ -181,7 +184,7 @@ final class AbandonedSqlTest {
     void waitingQueryFailsAloneAndLosesItsConnection() throws InterruptedException {
         notes.submit(new Run("INSERT INTO note VALUES ('a')"));
 
-        assertThatThrownBy(() -> notes.await(new Stall(false), any -> true, RealClock.TIMEOUT))
+        assertThatThrownBy(() -> notes.await(new Stall(/* isInSql= */ false), any -> true, RealClock.TIMEOUT))
                 .isInstanceOf(QueryFailedException.class)
                 .hasMessageContaining("timeout of 2000 ms");
 

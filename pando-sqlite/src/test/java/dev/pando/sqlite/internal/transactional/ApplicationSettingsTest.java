@@ -74,7 +74,7 @@ final class ApplicationSettingsTest {
         EffectStore.Lookup<Connection, String> select = db -> TestStore.rows(db, "SELECT quote(v) FROM t")
                 + db.createStatement().executeQuery("SELECT v FROM t").getTimestamp(1);
         DatabaseOptions options = SqlFunctions.optionsOf(Sqlite.schema("").propertiesOf(url));
-        try (RecordedPair pair = new RecordedPair(dir, schema, options, 6);
+        try (RecordedPair pair = new RecordedPair(dir, schema, options, /* protocolLevel= */ 6);
                 Connection plain = DriverManager.getConnection(url)) {
             plain.createStatement().executeUpdate(schema);
             insert.run(plain);
@@ -113,7 +113,7 @@ final class ApplicationSettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ON DELETE CASCADE", "ON UPDATE SET NULL"})
-    void importWhoseKeysChangeRowsNeedsAChoice(String action) throws Exception {
+    void importWithCascadingForeignKeysMustStateWhetherTheyAreEnforced(String action) throws Exception {
         String schema = "CREATE TABLE p (id PRIMARY KEY); CREATE TABLE c (p REFERENCES p " + action + ");";
         for (String copy : List.of("unstated", "stated")) {
             Path file = Files.createDirectory(dir.resolve(copy)).resolve(DatabaseFiles.DATA);
@@ -134,7 +134,7 @@ final class ApplicationSettingsTest {
     @Test
     void handlersConnectionCanBeMadeReadOnlyUntilTheHandlerReturns() throws Exception {
         Sqlite database = Sqlite.schema("").propertiesOf("jdbc:sqlite:old.db?jdbc.explicit_readonly=true");
-        try (RecordedPair pair = new RecordedPair(dir, "CREATE TABLE t (v)", SqlFunctions.optionsOf(database), 7)) {
+        try (RecordedPair pair = new RecordedPair(dir, "CREATE TABLE t (v)", SqlFunctions.optionsOf(database), /* protocolLevel= */ 7)) {
             pair.evaluate(db -> {
                 db.setReadOnly(true);
                 RecordedFixture.fails(db, "INSERT INTO t VALUES (1)", "jdbc.explicit_readonly");

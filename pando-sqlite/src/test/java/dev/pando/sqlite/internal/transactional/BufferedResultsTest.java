@@ -118,8 +118,8 @@ final class BufferedResultsTest {
             StatementPool pool = new StatementPool(plain, SqlClassifier::classify, 10_000);
             for (Method getter : GETTERS) {
                 List<String> buffered = HandlerScope.run(
-                        new Connections(new Buffering(), pool), db -> notesOf(db, sql, maxRows, getter));
-                assertSame(buffered, notesOf(plain, sql, maxRows, getter));
+                        new Connections(new Buffering(), pool), db -> observationsOf(db, sql, maxRows, getter));
+                assertSame(buffered, observationsOf(plain, sql, maxRows, getter));
             }
         }
     }
@@ -143,8 +143,8 @@ final class BufferedResultsTest {
                 Connection plain = DriverManager.getConnection("jdbc:sqlite::memory:")) {
             plain.createStatement().executeUpdate(schema());
             for (Method getter : GETTERS) {
-                List<String> expected = notesOf(plain, sql, 0, getter);
-                pair.evaluate(db -> assertSame(notesOf(db, sql, 0, getter), expected));
+                List<String> expected = observationsOf(plain, sql, 0, getter);
+                pair.evaluate(db -> assertSame(observationsOf(db, sql, 0, getter), expected));
             }
         }
     }
@@ -156,25 +156,28 @@ final class BufferedResultsTest {
         }
     }
 
-    /** A getter may convert a value inside SQLite, so each run of the statement tries only one. */
-    private static List<String> notesOf(Connection db, String sql, int maxRows, Method getter) throws Exception {
-        List<String> notes = new ArrayList<>();
+    /**
+     * Runs a statement, and describes each position of its result and what a getter returns there. A getter may convert
+     * a value inside SQLite, so each run tries only one.
+     */
+    private static List<String> observationsOf(Connection db, String sql, int maxRows, Method getter) throws Exception {
+        List<String> observations = new ArrayList<>();
         try (Statement statement = db.createStatement()) {
             statement.setMaxRows(maxRows);
             ResultSet result = statement.executeQuery(sql);
             result.setFetchSize(1);
-            notes.add(positionOf(result));
+            observations.add(positionOf(result));
             int callsLeftAfterTheEnd = 2;
             while (callsLeftAfterTheEnd > 0) {
                 boolean hasRow = result.next();
                 callsLeftAfterTheEnd -= hasRow ? 0 : 1;
-                notes.add(hasRow + " " + positionOf(result) + " " + outcomeOf(result::wasNull));
+                observations.add(hasRow + " " + positionOf(result) + " " + outcomeOf(result::wasNull));
                 for (int i = 0; i <= result.getMetaData().getColumnCount() + 1; i++) {
-                    notes.add("row " + result.getRow() + ", column " + i + ": " + valueOf(result, i, getter));
+                    observations.add("row " + result.getRow() + ", column " + i + ": " + valueOf(result, i, getter));
                 }
             }
         }
-        return notes;
+        return observations;
     }
 
     private static String positionOf(ResultSet result) throws SQLException {

@@ -21,8 +21,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Applies a leader's writes on a member whose function {@code f} gives another result for one argument, as another
- * version of SQLite may.
+ * Checks that a member notices when its replay of a leader's SQL gives other rows, as it may with another version of
+ * SQLite. The function {@code f} simulates that: {@code f('x')} is 1 on the members {@code leader} and {@code same},
+ * but 2 on {@code other}. Any other argument is returned unchanged.
  */
 @Tag("extended")
 final class CheckedEffectsTest {

@@ -40,12 +40,14 @@ final class DriverVersionsTest {
     private static final String ROWS = "SELECT 't', id, hex(v) FROM t UNION ALL SELECT 'k', id, hex(v) FROM k"
             + " UNION ALL SELECT 'g', id, hex(v) FROM g ORDER BY 1, 2";
 
+    /** Statements with the same result on both drivers. {@code N} stands for a small number. */
     private static final List<String> EQUAL = List.of(
             "REPLACE INTO t VALUES (N, hex(randomblob(4)))",
             "REPLACE INTO k VALUES (N, datetime('now', '+N days'))",
             "REPLACE INTO g (id, a) VALUES (N, 'a')",
             "UPDATE t SET v = v || 'x' WHERE id > N",
             "DELETE FROM k WHERE id = N");
+    /** Statements that give another result on the old driver, or that it rejects. */
     private static final List<String> DIFFERENT = List.of(
             "REPLACE INTO t VALUES (N, json_object('share', 100.0 / 3))",
             "REPLACE INTO k VALUES (N, concat_ws('|', '', 'b'))",
@@ -77,7 +79,7 @@ final class DriverVersionsTest {
 
     @BeforeEach
     void start() throws Exception {
-        cluster = TestCluster.start(release(true));
+        cluster = TestCluster.start(release(/* hasOldDriver= */ true));
     }
 
     @AfterEach
@@ -106,8 +108,9 @@ final class DriverVersionsTest {
                         .join();
             }
             for (int i = 0; i < 6; i++) {
-                List<String> statements = i == 3 ? DIFFERENT : EQUAL;
-                write(statements.get(random.nextInt(statements.size())).replaceAll("\\bN\\b", "" + random.nextInt(6)));
+                List<String> statements = i == 3 ? DIFFERENT : EQUAL; // one in the middle of each round
+                String template = statements.get(random.nextInt(statements.size()));
+                write(template.replaceAll("\\bN\\b", "" + random.nextInt(6)));
             }
             awaitAllReady();
         }
@@ -130,7 +133,7 @@ final class DriverVersionsTest {
         write(DIFFERENT.get(1).replace("(N", "(1"));
         cluster.members().forEach(cluster::crash);
         for (int index = 0; index < 3; index++) {
-            cluster.restart(cluster.member(index), release(false));
+            cluster.restart(cluster.member(index), release(/* hasOldDriver= */ false));
         }
 
         assertThatThrownBy(() -> SERVICE.of(cluster.member(0)).read(new Rows()))

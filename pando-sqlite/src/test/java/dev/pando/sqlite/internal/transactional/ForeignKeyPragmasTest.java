@@ -22,7 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares what handlers and migrations do to foreign keys with plain SQLite. */
+/**
+ * Checks that a handler or a migration which depends on {@code PRAGMA foreign_keys} either leaves the same rows as
+ * plain SQLite, or fails. In scripts, {@code SAME} stands for the declared setting and {@code OTHER} for its opposite.
+ */
 @Tag("extended")
 final class ForeignKeyPragmasTest {
     private static final String SCHEMA = """
@@ -44,12 +47,12 @@ final class ForeignKeyPragmasTest {
     @TempDir
     Path dir;
 
-    private static Sqlite declared(boolean hasKeys) {
-        return hasKeys ? Sqlite.schema(SCHEMA) : Sqlite.schema(SCHEMA).withoutForeignKeys();
+    private static Sqlite declared(boolean enforcesKeys) {
+        return enforcesKeys ? Sqlite.schema(SCHEMA) : Sqlite.schema(SCHEMA).withoutForeignKeys();
     }
 
-    private static String onPlainSqlite(boolean hasKeys, String script) throws SQLException {
-        try (Connection db = DriverManager.getConnection("jdbc:sqlite::memory:?foreign_keys=" + hasKeys)) {
+    private static String onPlainSqlite(boolean enforcesKeys, String script) throws SQLException {
+        try (Connection db = DriverManager.getConnection("jdbc:sqlite::memory:?foreign_keys=" + enforcesKeys)) {
             db.createStatement().executeUpdate(SCHEMA + script);
             return rowsOf(db);
         }
@@ -85,11 +88,11 @@ final class ForeignKeyPragmasTest {
     @ParameterizedTest
     @MethodSource("changingStatements")
     void handlerFailsIfItsPragmaWouldChangeTheOutcome(String script) throws Exception {
-        for (boolean hasKeys : List.of(true, false)) {
-            try (MigratingStore db = new MigratingStore(dir.resolve("" + hasKeys), declared(hasKeys)).migrate()) {
+        for (boolean enforcesKeys : List.of(true, false)) {
+            try (MigratingStore db = new MigratingStore(dir.resolve("" + enforcesKeys), declared(enforcesKeys)).migrate()) {
                 EffectStore.Update<Connection> handler = connection -> {
                     try {
-                        connection.createStatement().executeUpdate("PRAGMA foreign_keys = " + !hasKeys + ";" + script);
+                        connection.createStatement().executeUpdate("PRAGMA foreign_keys = " + !enforcesKeys + ";" + script);
                     } catch (SQLException | RuntimeException e) {
                         // A handler cannot hide the difference.
                     }
@@ -97,9 +100,9 @@ final class ForeignKeyPragmasTest {
 
                 assertThatThrownBy(() -> db.store.evaluate(db, handler))
                         .isInstanceOf(CommandRejectedException.class)
-                        .hasMessageContaining("cannot turn foreign keys " + (hasKeys ? "off" : "on"));
+                        .hasMessageContaining("cannot turn foreign keys " + (enforcesKeys ? "off" : "on"));
                 db.store.rollBack();
-                assertThat(rowsOf(db)).isEqualTo(onPlainSqlite(hasKeys, ""));
+                assertThat(rowsOf(db)).isEqualTo(onPlainSqlite(enforcesKeys, ""));
             }
         }
     }
@@ -117,19 +120,19 @@ final class ForeignKeyPragmasTest {
                 "BEGIN; PRAGMA foreign_keys = OTHER; DELETE FROM p; COMMIT"
             })
     void handlerWhosePragmaChangesNoOutcomeSucceeds(String template) throws Exception {
-        for (boolean hasKeys : List.of(true, false)) {
-            String script = template.replace("OTHER", "" + !hasKeys).replace("SAME", "" + hasKeys);
-            try (MigratingStore db = new MigratingStore(dir.resolve("" + hasKeys), declared(hasKeys)).migrate()) {
+        for (boolean enforcesKeys : List.of(true, false)) {
+            String script = template.replace("OTHER", "" + !enforcesKeys).replace("SAME", "" + enforcesKeys);
+            try (MigratingStore db = new MigratingStore(dir.resolve("" + enforcesKeys), declared(enforcesKeys)).migrate()) {
                 db.command(script.split(";"));
 
-                assertThat(rowsOf(db)).isEqualTo(onPlainSqlite(hasKeys, script));
+                assertThat(rowsOf(db)).isEqualTo(onPlainSqlite(enforcesKeys, script));
             }
         }
     }
 
     @Test
     void earlierOrphansDoNotFailAHandlerThatTurnsForeignKeysOn() throws Exception {
-        try (MigratingStore db = new MigratingStore(dir, declared(false)).migrate()) {
+        try (MigratingStore db = new MigratingStore(dir, declared(/* enforcesKeys= */ false)).migrate()) {
             db.command("INSERT INTO c VALUES (9)");
             db.command("PRAGMA foreign_keys = ON", "INSERT INTO c VALUES (2)");
 
@@ -152,12 +155,12 @@ final class ForeignKeyPragmasTest {
                 "PRAGMA foreign_keys = ON; DELETE FROM p; PRAGMA foreign_keys = OFF; DELETE FROM other"
             })
     void migrationHasTheRowsOfPlainSqlite(String script) throws Exception {
-        for (boolean hasKeys : List.of(true, false)) {
+        for (boolean enforcesKeys : List.of(true, false)) {
             Sqlite.Migration code = connection -> connection.createStatement().executeUpdate(script);
             for (Sqlite database : List.of(
-                    declared(hasKeys).migration(1, script), declared(hasKeys).migration(1, code))) {
+                    declared(enforcesKeys).migration(1, script), declared(enforcesKeys).migration(1, code))) {
                 try (MigratingStore db = new MigratingStore(Files.createTempDirectory(dir, ""), database).migrate()) {
-                    assertThat(rowsOf(db)).isEqualTo(onPlainSqlite(hasKeys, script));
+                    assertThat(rowsOf(db)).isEqualTo(onPlainSqlite(enforcesKeys, script));
                 }
             }
         }
@@ -175,14 +178,14 @@ final class ForeignKeyPragmasTest {
                 REBUILD + "; REPLACE INTO p VALUES (1, 'x')"
             })
     void migrationFailsIfNeitherSettingGivesItsOutcome(String script) throws Exception {
-        try (MigratingStore db = new MigratingStore(dir, declared(true).migration(1, script))) {
+        try (MigratingStore db = new MigratingStore(dir, declared(/* enforcesKeys= */ true).migration(1, script))) {
             assertThatThrownBy(db::migrate).hasMessageContainingAll("Migration 1", "needs foreign keys on");
         }
     }
 
     @Test
     void migrationThatAddsARowWithoutAParentFails() throws Exception {
-        try (MigratingStore db = new MigratingStore(dir, declared(true).migration(1, "INSERT INTO d VALUES (9)"))) {
+        try (MigratingStore db = new MigratingStore(dir, declared(/* enforcesKeys= */ true).migration(1, "INSERT INTO d VALUES (9)"))) {
             assertThatThrownBy(db::migrate).hasMessageContaining("violates a foreign key of [d]");
         }
     }

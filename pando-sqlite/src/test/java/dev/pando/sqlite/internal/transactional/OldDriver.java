@@ -6,7 +6,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.sql.Connection;
 
-/** Loads a second copy of this module, on sqlite-jdbc 3.49.1.0. */
+/** Loads a second copy of this module on sqlite-jdbc 3.49.1.0, so that one JVM can run two versions of SQLite. */
 final class OldDriver extends URLClassLoader {
     private static final OldDriver INSTANCE = new OldDriver();
 

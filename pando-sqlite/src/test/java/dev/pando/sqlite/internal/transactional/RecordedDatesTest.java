@@ -14,7 +14,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Gives the members of a transactional service different properties for dates. */
+/**
+ * Checks that members cannot store dates in different formats. The leader records its date properties, such as {@code
+ * date_class}. A member with other properties reports an <i>objection</i> and runs no application code, unless it has a
+ * higher {@code date_revision}.
+ */
 @Tag("extended")
 final class RecordedDatesTest {
     private static final String MISMATCH = "with date_class=TEXT, but this process has date_class=INTEGER";
@@ -44,7 +48,7 @@ final class RecordedDatesTest {
             leader.log.forEach(other::apply);
 
             assertThat(other.store.objection()).contains(MISMATCH);
-            assertThat(other.store.upkeep(Integer.MAX_VALUE, 7)).isEmpty();
+            assertThat(other.store.upkeep(Integer.MAX_VALUE, /* protocolLevel= */ 7)).isEmpty();
             assertThatThrownBy(() -> other.command("DELETE FROM t")).hasMessageContaining(MISMATCH);
             assertThatThrownBy(() -> other.query("SELECT * FROM t")).hasMessageContaining(MISMATCH);
             assertThatThrownBy(other::step).hasMessageContaining(MISMATCH);
@@ -62,7 +66,7 @@ final class RecordedDatesTest {
         }
         try (MigratingStore revised = open("a", with("date_revision=1").migration(1, "UPDATE t SET v = 0"))) {
             assertThat(revised.store.objection()).isNull();
-            assertThat(lead(revised).store.upkeep(Integer.MAX_VALUE, 7)).isEmpty();
+            assertThat(lead(revised).store.upkeep(Integer.MAX_VALUE, /* protocolLevel= */ 7)).isEmpty();
         }
         try (MigratingStore former = open("a", with("date_class=TEXT"))) {
             assertThat(former.store.objection()).contains("with date_class=INTEGER", "date_revision=2");
@@ -96,7 +100,7 @@ final class RecordedDatesTest {
     @Test
     void level6HasNoRecord() throws Exception {
         try (MigratingStore leader = open("a", with("date_class=TEXT")).migrate()) {
-            assertThat(leader.store.upkeep(Integer.MAX_VALUE, 6)).isEmpty();
+            assertThat(leader.store.upkeep(Integer.MAX_VALUE, /* protocolLevel= */ 6)).isEmpty();
         }
     }
 

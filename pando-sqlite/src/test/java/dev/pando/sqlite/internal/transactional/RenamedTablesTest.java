@@ -21,7 +21,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tables {@code WITHOUT ROWID} whose names change hands. */
+/**
+ * Checks the row checksums of writes to a table {@code WITHOUT ROWID} after a <i>reuse</i>, in which a table takes the
+ * former name of another. A member <i>disputes</i> a write if its replay gives another checksum than the leader
+ * recorded. The <i>last release</i> is 0.7.
+ */
 @Tag("extended")
 final class RenamedTablesTest {
     private static final String NEW_A = "CREATE TABLE a (k PRIMARY KEY, v) WITHOUT ROWID";
@@ -61,7 +65,7 @@ final class RenamedTablesTest {
 
     @Test
     void belowLevel7OnlyAWriteThatTheLastReleaseMayDisputeHasNoChecksum() throws Exception {
-        try (RecordedPair pair = new RecordedPair(dir, SCHEMA, DatabaseOptions.DEFAULT, 6)) {
+        try (RecordedPair pair = new RecordedPair(dir, SCHEMA, DatabaseOptions.DEFAULT, /* protocolLevel= */ 6)) {
             pair.evaluate("ALTER TABLE a RENAME TO archive");
             assertThat(checksumOf(pair.evaluate("DELETE FROM archive"))).isNotNull();
 
@@ -82,7 +86,7 @@ final class RenamedTablesTest {
     }
 
     private static byte[] withChecksum(Changes changes, String sql, int value) {
-        changes.add(new Write(sql, List.of(), 0, null, Inputs.forReplay(), 1, new RowChecksum(value, false)));
+        changes.add(new Write(sql, List.of(), 0, null, Inputs.forReplay(), 1, new RowChecksum(value, /* isSampled= */ false)));
         return changes.toBytes();
     }
 
@@ -93,14 +97,14 @@ final class RenamedTablesTest {
     }
 
     private static SqlCode codeOf(MigratingStore store) throws Exception {
-        return new SqlCode(store.query("SELECT sqlite_version()"), false);
+        return new SqlCode(store.query("SELECT sqlite_version()"), /* hasExtensions= */ false);
     }
 
     @Test
     void theLastReleasesWriteAfterAReuseIsReplayedWhateverItsVersionOfSqlite() throws Exception {
         try (MigratingStore store = open()) {
             store.command(ARCHIVE);
-            store.apply(unreported(new Changes(true, new SqlCode("3.0.0", true)), INSERT));
+            store.apply(unreported(new Changes(/* hasForeignKeys= */ true, new SqlCode("3.0.0", /* hasExtensions= */ true)), INSERT));
 
             assertThat(store.query("SELECT * FROM a")).isEqualTo("7|8");
         }
@@ -112,21 +116,21 @@ final class RenamedTablesTest {
             store.command(ARCHIVE);
         }
         try (MigratingStore store = open()) {
-            store.apply(unreported(new Changes(true, codeOf(store)), INSERT));
+            store.apply(unreported(new Changes(/* hasForeignKeys= */ true, codeOf(store)), INSERT));
             assertThat(store.query("SELECT * FROM a")).isEqualTo("7|8");
 
-            SqlCode older = new SqlCode("3.0.0", false);
-            store.apply(unreported(new Changes(true, older), "UPDATE a SET v = 9"));
+            SqlCode older = new SqlCode("3.0.0", /* hasExtensions= */ false);
+            store.apply(unreported(new Changes(/* hasForeignKeys= */ true, older), "UPDATE a SET v = 9"));
             assertThat(store.query("SELECT * FROM a")).isEqualTo("7|9");
 
-            assertDisputed(store, withChecksum(new Changes(true, older), "DELETE FROM a", 1));
+            assertDisputed(store, withChecksum(new Changes(/* hasForeignKeys= */ true, older), "DELETE FROM a", 1));
         }
     }
 
     @Test
     void aWrongChecksumWithoutARenameIsDisputed() throws Exception {
         try (MigratingStore store = open()) {
-            assertDisputed(store, unreported(new Changes(true, codeOf(store)), INSERT));
+            assertDisputed(store, unreported(new Changes(/* hasForeignKeys= */ true, codeOf(store)), INSERT));
         }
     }
 
@@ -135,8 +139,8 @@ final class RenamedTablesTest {
         try (MigratingStore store = open()) {
             store.command(ARCHIVE);
 
-            assertDisputed(store, unreported(Changes.dated(true, codeOf(store)), INSERT));
-            assertDisputed(store, unreported(new Changes(true, codeOf(store)), "INSERT INTO plain VALUES (1, 2)"));
+            assertDisputed(store, unreported(Changes.dated(/* hasForeignKeys= */ true, codeOf(store)), INSERT));
+            assertDisputed(store, unreported(new Changes(/* hasForeignKeys= */ true, codeOf(store)), "INSERT INTO plain VALUES (1, 2)"));
         }
     }
 
@@ -147,7 +151,7 @@ final class RenamedTablesTest {
     }
 
     @Test
-    void aChangeOfAnotherTableCostsNoChecksumWhileAResultIsOpen() throws Exception {
+    void writeKeepsItsChecksumIfAnotherTableIsCreatedWhileAResultIsOpen() throws Exception {
         try (RecordedPair pair = new RecordedPair(dir, SCHEMA)) {
             byte[] changes = pair.evaluate(db -> {
                 db.createStatement().executeQuery("SELECT * FROM b");

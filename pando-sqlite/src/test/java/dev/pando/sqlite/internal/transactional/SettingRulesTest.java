@@ -135,7 +135,7 @@ final class SettingRulesTest {
 
     @ParameterizedTest
     @MethodSource("properties")
-    void propertyIsHonouredHarmlessOrRejectedByName(Line line) {
+    void propertyIsHonouredHarmlessOrRejectedWithItsName(Line line) {
         for (String value : line.honoured) {
             assertThat(inUrl(line.name, value)).isNotEqualTo(PLAIN).isEqualTo(inProperties(line.name, value));
         }

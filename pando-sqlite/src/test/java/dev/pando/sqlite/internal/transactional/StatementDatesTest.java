@@ -15,7 +15,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The clock of a transaction of the driver, which advances between its statements. */
+/**
+ * Checks that each statement in a transaction of the JDBC driver sees its own current time, and that a replay of its
+ * writes sees the same times. Every transaction begins at 04:05:06.789, and {@link #runAt} counts seconds from then.
+ */
 final class StatementDatesTest {
     private static final String SCHEMA = """
             CREATE TABLE steps (id INTEGER PRIMARY KEY, at DEFAULT CURRENT_TIME);
@@ -41,7 +44,7 @@ final class StatementDatesTest {
 
     private void begin(int protocolLevel) {
         attempt.protocolLevel = protocolLevel;
-        recording = pair.leader.record(attempt, new Recording.State(true, 0, 0, 0));
+        recording = pair.leader.record(attempt, new Recording.State(/* hasForeignKeys= */ true, /* settings= */ 0, /* lastRowId= */ 0, /* changedRows= */ 0));
     }
 
     private String runAt(int second, String sql) throws Exception {
@@ -63,7 +66,7 @@ final class StatementDatesTest {
 
     @Test
     void eachWriteKeepsItsOwnTimeInAReplay() throws Exception {
-        begin(7);
+        begin(/* protocolLevel= */ 7);
         runAt(1, STEP);
         runAt(0, STEP);
         runAt(2, "INSERT INTO steps (at) VALUES (time('subsec'))");
@@ -77,7 +80,7 @@ final class StatementDatesTest {
 
     @Test
     void aResumedTransactionKeepsTheTimesOfItsEarlierWrites() throws Exception {
-        begin(7);
+        begin(/* protocolLevel= */ 7);
         runAt(1, STEP);
         recording.suspend();
         pair.leader.rollBack();
@@ -90,7 +93,7 @@ final class StatementDatesTest {
 
     @Test
     void belowLevel7ReadsHaveTheirOwnTimeAndWritesThatOfTheCommit() throws Exception {
-        begin(6);
+        begin(/* protocolLevel= */ 6);
         runAt(1, STEP);
         assertThat(runAt(2, "SELECT CURRENT_TIME")).isEqualTo("04:05:08");
         runAt(3, STEP);
@@ -115,7 +118,7 @@ final class StatementDatesTest {
 
     @Test
     void theLeaderAcceptsDatedChangesOnlyAtLevel7() throws Exception {
-        begin(7);
+        begin(/* protocolLevel= */ 7);
         runAt(1, STEP);
         byte[] changes = finish();
         TestAttempt leader = new TestAttempt(DATE_MS + 9_000);
