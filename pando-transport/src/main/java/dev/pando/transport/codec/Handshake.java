@@ -189,9 +189,8 @@ public final class Handshake {
         boolean isBelowBaseline = rejection.code() == Verdict.Code.LEVEL
                 && hello.minLevel() == ProtocolLevel.BASELINE
                 && rejection.reason().endsWith(UPGRADE_THE_OLDER);
-        return isBelowBaseline
-                ? new Verdict.Refusal(Verdict.Code.LEVEL, rejection.reason() + " " + UPGRADE_REMEDY)
-                : rejection;
+        String remedy = hello.isOfMember() ? UPGRADE_REMEDY : "Use a client of Pando 0.7 until the cluster is upgraded.";
+        return isBelowBaseline ? new Verdict.Refusal(Verdict.Code.LEVEL, rejection.reason() + " " + remedy) : rejection;
     }
 
     private static Verdict.Welcome welcome(Hello hello, Input in) throws WireFormatException {

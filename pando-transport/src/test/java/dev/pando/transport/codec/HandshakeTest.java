@@ -216,9 +216,12 @@ final class HandshakeTest {
                 + " upgrade the older one.";
         byte[] rejection = content(Handshake.encode(new Verdict.Refusal(Verdict.Code.LEVEL, reason)));
 
+        Hello member = new Hello(6, 7, ClusterId.UNKNOWN, null, null, 5, 5, 6, "", Descent.NONE);
+
+        assertThat(Handshake.decodeVerdict(member, rejection)).asString().contains(reason, "through Pando 0.7");
         assertThat(Handshake.decodeVerdict(Hello.client(CLUSTER), rejection))
                 .asString()
-                .contains(reason, "through Pando 0.7");
+                .contains(reason, "Use a client of Pando 0.7");
     }
 
     @Test
