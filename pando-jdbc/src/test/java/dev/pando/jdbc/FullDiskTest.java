@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.SQLTransactionRollbackException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,8 +56,11 @@ final class FullDiskTest {
                 rows(db, "CREATE TABLE t (v)", "INSERT INTO t VALUES (1)");
                 disk.fill();
 
+                // The state is 08006 once the member has found its own disk full, and 40001 before that.
                 assertThatThrownBy(() -> rows(db, INSERT))
-                        .isInstanceOf(SQLTransactionRollbackException.class)
+                        .isInstanceOfSatisfying(
+                                SQLException.class,
+                                error -> assertThat(error.getSQLState()).isIn("40001", "08006"))
                         .hasMessageContaining("disk is full");
                 // This statement exceeds the page cache, so SQLite itself meets the full disk.
                 assertThatThrownBy(() -> rows(db, "INSERT INTO t VALUES (zeroblob(20000000))"))
