@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
+import java.sql.Types;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -28,13 +30,19 @@ final class AfterFirstWriteTest {
             List<String> before = describeRows(db);
             rows(db, "INSERT INTO audit VALUES (1)");
 
-            assertThat(describeRows(db)).isEqualTo(before).containsExactly("4 0 3130", "2 0 31302e3735", "12 0 89ff");
+            String notNull = " " + ResultSetMetaData.columnNoNulls + " ";
+            assertThat(describeRows(db))
+                    .isEqualTo(before)
+                    .containsExactly(
+                            Types.INTEGER + notNull + "3130", // "10"
+                            Types.NUMERIC + notNull + "31302e3735", // "10.75"
+                            Types.VARCHAR + notNull + "89ff"); // text that is not valid UTF-8
         } finally {
             PandoDriver.stop(url);
         }
     }
 
-    /** Returns each value's type, its nullability and its bytes. */
+    /** Returns each value's type, its nullability and its bytes in hexadecimal. */
     private static List<String> describeRows(Connection db) throws SQLException {
         List<String> descriptions = new ArrayList<>();
         try (ResultSet result = db.createStatement().executeQuery("SELECT v FROM t")) {

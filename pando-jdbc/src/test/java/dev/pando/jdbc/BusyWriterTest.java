@@ -29,6 +29,10 @@ final class BusyWriterTest {
     private static final Service SERVICE = PandoDriver.service().command("occupy", Occupy.class);
     private static final String INSERT = "INSERT INTO t VALUES (1)";
 
+    // SQL states
+    private static final String CONNECTION_FAILURE = "08006";
+    private static final String QUERY_CANCELED = "57014";
+
     private final Semaphore occupied = new Semaphore(0);
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
 
@@ -72,9 +76,9 @@ final class BusyWriterTest {
 
     @Test
     void networkTimeoutEndsTheWaitAndClosesTheConnection() throws SQLException {
-        db.setNetworkTimeout(Runnable::run, 50);
+        db.setNetworkTimeout(Runnable::run, /* milliseconds= */ 50);
 
-        failsWith("08006", () -> rows(db, INSERT));
+        failsWith(CONNECTION_FAILURE, () -> rows(db, INSERT));
 
         assertThat(db.isClosed()).isTrue();
         assertThat(rowsAfterTheCommand()).isEqualTo("0");
@@ -83,9 +87,9 @@ final class BusyWriterTest {
     @Test
     void queryTimeoutEndsTheWait() throws SQLException {
         try (Statement statement = db.createStatement()) {
-            statement.setQueryTimeout(1);
+            statement.setQueryTimeout(/* seconds= */ 1);
 
-            failsWith("57014", () -> statement.execute(INSERT));
+            failsWith(QUERY_CANCELED, () -> statement.execute(INSERT));
         }
 
         assertThat(rowsAfterTheCommand()).isEqualTo("0");

@@ -27,7 +27,12 @@ final class DeletedRowsTest {
     /** The number whose bytes are {@link #ERASED}. */
     private static final String ID = "0x7865726173656478";
 
-    /** @param kept what the query returns, which must also be so in the export */
+    /**
+     * One way to remove a value from the database.
+     *
+     * @param script stores {@link #ERASED} among other data, and then removes it
+     * @param kept the rows that the query must return from the export
+     */
     record Erasure(String script, String query, String kept) {}
 
     static Stream<Erasure> erasures() {

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Checks that the driver's store uses the cluster's committed protocol level, also after that level is raised. */
 @Tag("extended")
 @Tag("real-clock")
 final class DriverLevelTest {
@@ -43,8 +44,8 @@ final class DriverLevelTest {
 
     @Test
     void theStoreFollowsTheCommittedLevelThroughRestarts() throws SQLException {
-        assertThat(levelAfter("CREATE TABLE t (v)", 6)).isEqualTo(6);
-        assertThat(levelAfter("INSERT INTO t VALUES (1)", 7)).isEqualTo(7);
-        assertThat(levelAfter("SELECT * FROM t", 7)).isEqualTo(7);
+        assertThat(levelAfter("CREATE TABLE t (v)", /* maxLevel= */ 6)).isEqualTo(6);
+        assertThat(levelAfter("INSERT INTO t VALUES (1)", /* maxLevel= */ 7)).isEqualTo(7);
+        assertThat(levelAfter("SELECT * FROM t", /* maxLevel= */ 7)).isEqualTo(7);
     }
 }

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Lets concurrent reads share a barrier. A barrier is valid only for the reads that began before it was sent, so a read
- * that finds one in flight joins the next one. Thread-safe.
+ * Lets concurrent reads share a <i>barrier</i>, the request that waits until this member is up to date. It covers only
+ * the reads that began before it was sent, so a read that finds one in flight joins the next one. Thread-safe.
  */
 final class Barriers {
     private final Supplier<CompletableFuture<?>> sender;
@@ -38,7 +38,7 @@ final class Barriers {
         return read;
     }
 
-    /** Forgets a read that has given up, so that a long outage does not collect them. */
+    /** Forgets a read that has given up, so that such reads do not pile up during a long outage. */
     synchronized void leave(CompletableFuture<Boolean> read) {
         next.remove(read);
     }
@@ -57,7 +57,7 @@ final class Barriers {
         });
     }
 
-    /** Passes the place of a barrier that has ended to the next one, if any read waits for that. */
+    /** Called when a barrier has ended. Returns the waiting reads, for which the caller must send the next one. */
     private synchronized List<CompletableFuture<Boolean>> takeNext() {
         List<CompletableFuture<Boolean>> following = new ArrayList<>(next);
         next.clear();

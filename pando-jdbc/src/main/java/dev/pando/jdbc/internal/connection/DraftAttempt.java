@@ -12,8 +12,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clock, the random numbers and the limits of a {@link Draft}. A draft that is built again gets the same dates and
- * the same random numbers. One thread uses it at a time.
+ * Supplies the clock, the random numbers and the limits for the statements of a {@link Draft}. If they must run again,
+ * they get the same dates and the same random numbers. One thread uses it at a time.
  */
 final class DraftAttempt implements Attempt {
     /** How long a statement may keep the member from applying earlier commits, whose callers wait. */

@@ -9,7 +9,7 @@ import dev.pando.jdbc.internal.transaction.MemberView;
 import java.util.function.Supplier;
 
 /**
- * The view of a running member. Thread-safe.
+ * Reads the write lock, the applied state and the health from the member that runs in this process. Thread-safe.
  *
  * @param stores returns the store that the member has opened last
  */

@@ -14,7 +14,7 @@ final class SnapshotReads {
     private final History<Step<?>> reads = new History<>();
     private @Nullable Snapshot snapshot;
 
-    /** The snapshot's state, which outlasts it; null before the first read. */
+    /** The state that the snapshot shows, kept after the snapshot is released; null before the first read. */
     private @Nullable Head seen;
 
     @Nullable Snapshot snapshot() {
@@ -26,7 +26,7 @@ final class SnapshotReads {
         return seen;
     }
 
-    /** Ends the reads, which then need not hold on any later state. */
+    /** Releases the snapshot and discards the reads, so that {@link #holdAt} accepts any state. */
     void forget() {
         end();
         seen = null;

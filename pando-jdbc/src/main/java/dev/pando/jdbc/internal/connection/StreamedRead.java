@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Repeats a {@code SELECT} that the application has streamed from a snapshot, and returns the digest of its rows. */
 record StreamedRead(String sql, List<@Nullable Object> values, long maxRows) implements Step<String> {
-    /** The functions that may return something else in a second run, as a program of SQLite names them. */
+    /** Matches functions whose result may differ in a second run, as EXPLAIN prints them: {@code random(0)}. */
     private static final Pattern VOLATILE = Pattern.compile(
             "(random(blob)?|date(time)?|time(diff)?|julianday|unixepoch|strftime|current_\\w+)\\(-?\\d+\\)");
 
@@ -30,7 +30,7 @@ record StreamedRead(String sql, List<@Nullable Object> values, long maxRows) imp
         }
     }
 
-    /** Looks at the program, because a view can hide a call. */
+    /** Searches the query's bytecode for a {@link #VOLATILE} function, because a view can hide one from the text. */
     private boolean isVolatile(StatementPool pool, Backend backend) throws SQLException {
         Compiled explain = backend.compile(pool, "EXPLAIN " + sql);
         try {

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * An applied state, and the pending commits that build on it, each on the one before. Immutable.
+ * The {@link PendingCommit}s that follow the applied state, each building on the one before. Immutable.
  *
- * @param tip the state after all of them
+ * @param tip the state after the last commit, or the applied state if there is none
  */
 public record Chain(List<PendingCommit> commits, Head tip) {
-    /** The member repeats the chain whenever it has applied a batch, so a costly chain would slow every transaction. */
+    /** The member reruns the chain's SQL after each applied batch, so a costly chain would slow every transaction. */
     private static final long MAX_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private static final int MAX_BYTES = 1 << 20;

@@ -5,11 +5,11 @@ import dev.pando.internal.service.Attendance.Presence;
 import java.util.List;
 
 /**
- * The rules by which dead processes leave the {@link WriteLock} without costing a lease. An owner is a member's address
- * and an id of one run of that member. The methods are pure.
+ * Removes dead processes from the {@link WriteLock}, so that other writers need not wait for a lease to expire. An
+ * <i>owner</i> is a member's address and the id of one run of that member. The methods are pure.
  *
- * <p>A live holder that loses the lock may fail its transaction, so only evidence of its end removes a holder. A waiter
- * loses just its place, so it is enough that it is unresponsive when its turn comes.
+ * <p>A live holder that loses the lock may fail its transaction, so a holder is removed only if it is known to be
+ * dead. A waiter loses just its place in the queue, so it is removed if it is unresponsive when it gets the lock.
  */
 public final class DeadOwners {
     private DeadOwners() {}

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps changed records in memory until the store needs its writing connection anyway. Otherwise each renewal of the
- * lock would drop the holder's draft. Used on the state machine thread.
+ * lock would roll back the holder's uncommitted statements on the {@link SharedWriter}. For the state machine thread.
  */
 final class DeferredRecords implements Records {
     private static final int MAX_UNSAVED = 1_000;
@@ -52,7 +52,7 @@ final class DeferredRecords implements Records {
         return unsaved.size() >= MAX_UNSAVED;
     }
 
-    /** Returns a task that makes the records that are unsaved now count as unsaved again. */
+    /** Call before {@link #save}. Returns a task that marks the records of that save as unsaved again. */
     Runnable undoOfSave() {
         Map<String, byte @Nullable []> before = new HashMap<>(unsaved);
         return () -> unsaved.putAll(before);

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names the state of the database after a commit, alike on every member. Two members may draft different commits on
- * one state, so the number alone would not name it.
+ * Identifies the state of the database after a commit, in the same way on every member. Two members may prepare
+ * different commits on top of one state, so the number of commits alone would be ambiguous.
  *
  * @param number how many commits the state includes
  * @param tag a unique value that the member chose for the last commit of a transaction

@@ -2,7 +2,7 @@ package dev.pando.jdbc.internal.store;
 
 /** A commit that this member has sent, and on which its next transactions may build before it is durable. Thread-safe. */
 public final class PendingCommit {
-    /** What the member knows of the commit. It leaves {@link #UNDECIDED} once. */
+    /** What the member knows of the commit. It starts as {@link #UNDECIDED}, and changes only once. */
     public enum Decision {
         UNDECIDED,
         /** The commit is durable, and this member has applied it. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The commits of this member that the leader has not decided yet, and the transactions that wait for each. */
 final class PendingCommits {
-    /** In the order of their drafts. */
+    /** Each commit with its waiters, in the order in which the commits were added. */
     private final Map<PendingCommit, List<TrackedTransaction>> undecided = new LinkedHashMap<>();
     /** The state after the last change that this member has proposed; null before the first. */
     private @Nullable Head last;
@@ -53,7 +53,7 @@ final class PendingCommits {
         return on(applied).tip().equals(last);
     }
 
-    /** Returns whether a state is the result of one of the commits. A member applies one before it has the response. */
+    /** Returns whether an undecided commit produces this state. The member applies a commit before its response. */
     boolean leadTo(Head state) {
         return undecided.keySet().stream()
                 .anyMatch(pending ->

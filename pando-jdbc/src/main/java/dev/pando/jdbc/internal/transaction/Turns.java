@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the turn to one of the member's transactions at a time, in the order of their arrival. Only a transaction's own
- * calls keep its turn, so a stalled thread loses the lock just as a dead process does.
+ * Gives the <i>turn</i>, the right to use the member's write lock, to one transaction at a time, in order of arrival. A
+ * transaction keeps its turn only by making calls, so a stalled thread loses the lock just as a dead process does.
  */
 final class Turns {
     private final long leaseNanos;
@@ -48,8 +48,8 @@ final class Turns {
     }
 
     /**
-     * A holder cannot continue while its own thread waits. If it has only read, it gives up its turn at once, and checks
-     * its reads later. Hibernate's generators of ids need that.
+     * Queues a transaction. If it runs on the holder's thread, as with Hibernate's id generators, the holder cannot
+     * continue. A holder that has only read therefore gives up its turn at once, and checks its reads later.
      */
     void enqueue(TrackedTransaction arriving, long nowNanos) {
         takeFromStalled(nowNanos);
@@ -87,7 +87,7 @@ final class Turns {
         return current != null && current.state() == State.RUNNING ? current.usedNanos + leaseNanos : NEVER;
     }
 
-    /** A migration keeps its turn, however slow it is. */
+    /** Ends the turn of a holder that has made no call for a whole lease, unless the holder is a migration. */
     void takeFromStalled(long nowNanos) {
         TrackedTransaction holder = current;
         if (holder != null && nowNanos >= stallNanos() && !holder.isMigration()) {
