@@ -10,20 +10,20 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What can end the running JDBC call of one connection: its timeouts, a cancellation and an abort. Each wait and each
- * running statement obeys these. One thread makes a call at a time, and any thread may cancel or abort it.
+ * Tracks the timeouts, cancellation and abort that can end a connection's running JDBC call. Each wait and each
+ * running statement checks them. One thread makes a call at a time, and any thread may cancel or abort it.
  */
 final class CallLimits {
     private final DriverEnvironment environment;
 
     private Duration busyTimeout;
-    /** 0 if there is none. */
+    /** 0 means no timeout. */
     private int networkTimeoutMs;
-    /** Of the running call; 0 if it has none. */
+    /** The running call's query timeout; 0 if it has none. */
     private int queryTimeoutSeconds;
 
     private long queryEndNanos = NEVER;
-    /** When the running call first asked for its length. */
+    /** When the running call first invoked {@link #runningNanos}; {@code NEVER} until then. */
     private long startNanos = NEVER;
 
     /** Identifies the statement of the running or the latest call; null before the first. */
@@ -35,7 +35,7 @@ final class CallLimits {
     /** Null unless the running call waits. */
     private volatile @Nullable Thread waiter;
 
-    /** One look at what a thread waits for. */
+    /** Checks once whether the event that a thread waits for has happened. */
     interface Poll {
         /** Returns for how long the thread may sleep, or 0 if the wait is over. */
         long run(Stop stop) throws SQLException;
@@ -172,7 +172,7 @@ final class CallLimits {
 
     // Any thread
 
-    /** A late cancellation must not hit another statement, which may be that of a pool's next borrower. */
+    /** Cancels the statement only if it made the latest call. A late cancel must not hit a pool's next borrower. */
     void cancel(Object statement) {
         if (statement.equals(running)) {
             cancelled = statement;

@@ -10,8 +10,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The pragmas that belong to one connection of the driver. Snapshots and the writing connection are shared, so they
- * cannot hold them. One thread uses it at a time.
+ * Holds the pragma values of one JDBC connection. The SQLite connections that run its statements are shared with other
+ * JDBC connections, so they cannot keep these values. One thread uses it at a time.
  */
 final class ConnectionPragmas {
     private static final List<Setting> OWN_SETTINGS = List.of(Setting.RECURSIVE_TRIGGERS, Setting.LEGACY_ALTER_TABLE);

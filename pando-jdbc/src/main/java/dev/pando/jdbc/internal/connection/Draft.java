@@ -21,11 +21,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A transaction's steps on the local member's writing connection, where they never commit. Those are all steps from its
- * first write on, and earlier reads that must see pending commits. That open SQLite transaction is only a cache: the
- * store may roll it back between any two steps. On the same state, the next step then repeats the recorded writes. On
- * another state, it repeats all steps, and requires the same results. One thread uses it at a time, except for {@link
- * #beforeDrop}.
+ * Runs a transaction's {@link Step}s on the local member's writing connection, without committing them. It runs all
+ * steps from the first write on, and earlier reads that must see pending commits. The store may roll this uncommitted
+ * work, the <i>draft</i>, back between any two steps. If the database is unchanged, the next step first repeats the
+ * recorded writes. Otherwise it repeats all steps, and requires the same results. One thread uses it at a time, except
+ * for {@link #beforeDrop}.
  */
 final class Draft implements Drafter {
     private static final Logger log = LoggerFactory.getLogger(Draft.class);
@@ -52,7 +52,7 @@ final class Draft implements Drafter {
     /** The time that the steps have taken, which the leader and then this member need again. */
     private long workNanos;
 
-    /** The transaction of a draft. */
+    /** The transaction to which a draft belongs. */
     interface Owner {
         /** Returns whether the transaction has no lock, so that a slow statement would delay other members' commits. */
         boolean isGuess();

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * at a time.
  */
 final class SqlTransaction implements Draft.Owner {
-    /** A commit is tried this often however short {@code busy_timeout} is, because a rejection is no wait. */
+    /** A commit is tried this often however short {@code busy_timeout} is, which is meant to limit waits. */
     private static final int MIN_ATTEMPTS = 3;
 
     private final Context context;
@@ -105,7 +105,7 @@ final class SqlTransaction implements Draft.Owner {
         }
     }
 
-    /** Runs work whose failure ends the transaction. An application then runs all of it again, so nothing may remain. */
+    /** Runs work, and rolls the whole transaction back if it fails, because the application will retry all of it. */
     private <T> T failOnError(Backend.Call<T> work) throws SQLException {
         try {
             return work.run();
@@ -121,7 +121,7 @@ final class SqlTransaction implements Draft.Owner {
         close();
     }
 
-    /** Takes the write lock, like {@code BEGIN IMMEDIATE}. As on SQLite, a first statement that gets none leaves no trace. */
+    /** Takes the write lock, like {@code BEGIN IMMEDIATE}. A transaction that has not started survives a failure. */
     void lock() throws SQLException {
         requireUsable();
         try {
@@ -485,7 +485,7 @@ final class SqlTransaction implements Draft.Owner {
         runner.finish(life.remainder(), limits);
     }
 
-    /** Returns whether an error has told the application already to discard the transaction's results. */
+    /** Returns whether the application has already received an error that invalidates the transaction's results. */
     private boolean isKnownToBeVoid() {
         return failure != null && (Errors.isConflict(failure) || Errors.isOfConnection(failure));
     }

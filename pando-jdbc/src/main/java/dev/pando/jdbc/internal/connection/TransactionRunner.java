@@ -32,7 +32,7 @@ import java.util.function.Supplier;
  * them while their transactions wait, and submits the core's commands. It decides nothing. Thread-safe.
  */
 final class TransactionRunner {
-    /** An earlier timer does not cancel a later one, so this bounds their number. */
+    /** The longest delay of a timer. Superseded timers are not cancelled, so this keeps them from piling up. */
     private static final long MAX_TIMER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final ServiceClient client;
@@ -51,7 +51,7 @@ final class TransactionRunner {
     private final ReentrantLock sending = new ReentrantLock();
     /** The calls of the undecided commits. */
     private final Map<PendingCommit, CompletableFuture<?>> calls = new ConcurrentHashMap<>();
-    /** Ends once all commits are decided whose callers have given up. Changed while {@link #sending} is held. */
+    /** Completes once every commit whose caller has given up is decided. Changed while {@link #sending} is held. */
     private volatile CompletableFuture<?> abandoned = CompletableFuture.completedFuture(true);
 
     TransactionRunner(TransactionCore core, ServiceClient client, LocalView view, DriverEnvironment environment) {
@@ -137,7 +137,7 @@ final class TransactionRunner {
         run(() -> {});
     }
 
-    /** Returns a future that ends once no commit can still take effect whose caller has given up on this member. */
+    /** Returns a future that completes once every commit whose caller has given up is decided. */
     CompletableFuture<?> abandonedCommits() {
         return abandoned;
     }

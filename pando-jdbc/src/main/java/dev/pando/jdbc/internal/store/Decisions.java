@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's decisions in one batch: who gets the write lock, which commits are accepted, and when the service's
- * handlers run. Used on the state machine thread.
+ * Makes the leader's decisions for one batch of commands: who gets the {@link WriteLock}, which commits are accepted,
+ * and when the application's command handlers run. Used on the state machine thread.
  */
 final class Decisions {
     private static final Logger log = LoggerFactory.getLogger(Decisions.class);
@@ -43,7 +43,7 @@ final class Decisions {
         return lock;
     }
 
-    /** Returns the changes of the lock. */
+    /** Removes {@link DeadOwners} from the lock. Returns the encoded change, which is empty if there is none. */
     byte[] removeDeadOwners(long nowMs) {
         WriteLock next = withoutAbsent(lock, NO_SENDER, nowMs);
         if (!next.holder().equals(lock.holder())) {

@@ -22,7 +22,7 @@ public final class DriverService {
         }
     }
 
-    /** @param remainingMs the rest of the holder's lease */
+    /** The response to a {@link Lock}: the owner that holds the lock, and the rest of its lease. */
     public record Turn(String holder, long remainingMs) {}
 
     /** Releases the write lock, or stops waiting for it. */

@@ -149,7 +149,7 @@ public final class SharedWriter {
         base = head;
     }
 
-    /** Rolls back a transaction's draft, if it is still in the connection. Otherwise it waits for no other draft. */
+    /** Rolls back a transaction's draft, if it is still in the connection. Otherwise returns without blocking. */
     public void discard(Drafter ended) {
         if (!ended.equals(drafter)) {
             return;
@@ -182,7 +182,7 @@ public final class SharedWriter {
 
     // The state machine thread
 
-    /** Runs work that a draft does not disturb. */
+    /** Runs work under the mutex, without rolling back a draft that is in the connection. */
     <T extends @Nullable Object> T locked(Supplier<T> work) {
         mutex.lock();
         try {
@@ -208,7 +208,7 @@ public final class SharedWriter {
         return database;
     }
 
-    /** After a failure, the connection stays reserved instead, so that no draft builds on half a commit. */
+    /** Ends the reservation. Not called after a failure, so that no draft builds on half a commit. */
     void release() {
         locked(() -> {
             isReserved = false;

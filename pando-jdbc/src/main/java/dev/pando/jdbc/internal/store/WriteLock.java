@@ -12,8 +12,8 @@ import java.util.stream.Stream;
  * The replicated state of the lock that lets one process write at a time. It only keeps transactions from failing: the
  * leader's check of each commit keeps them correct, whatever happens to the lock. Times are replicated. Immutable.
  *
- * <p>The service's handlers wait in the same queue. All that wait share one turn, during which any handler may run.
- * That turn lasts until each waiting session has submitted a command again, or its lease has passed.
+ * <p>The application's command handlers wait in the same queue. They hold the lock together, for one <i>turn</i> in
+ * which any handler may run. It lasts until each waiting session has submitted a command again, or its lease has passed.
  *
  * @param queue the holder, and then the processes that wait, in the order of their requests
  * @param sinceMs when the holder received the lock
@@ -27,7 +27,7 @@ public record WriteLock(List<Request> queue, long sinceMs, long expiresMs) {
     /** How long transactions wait for the callers that were locked out to submit their commands again. */
     private static final long COMMAND_LEASE_MS = 1_000;
 
-    /** Further sessions use the turn without a place in the queue, because each effect holds the whole queue. */
+    /** Further sessions use the turn without a place in the queue, because each change replicates the queue. */
     private static final int MAX_WAITING_SESSIONS = 32;
 
     /** The expiry of a turn that waits for no command. Handlers still run until a transaction requests the lock. */

@@ -10,12 +10,12 @@ import dev.pando.jdbc.internal.transaction.Commands.Sent;
 import java.util.concurrent.TimeUnit;
 
 /**
- * This member's place in the replicated {@link WriteLock}. The member keeps the lock between its transactions, so that
- * they need no request of their own.
+ * Requests, renews and releases the replicated {@link WriteLock} for this member, and tracks its <i>place</i> in the
+ * lock's queue. The member keeps the lock between its transactions, so that they need no request of their own.
  */
 final class MemberLock {
     private static final int RENEWALS_PER_LEASE = 3;
-    /** For how long after its grant the member starts further transactions while another one waits. */
+    /** For how long after its grant the member starts further transactions while another member waits. */
     private static final long SHARE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** A member that is paused or cut off must not lose a migration's lock. If it crashes, the leader notices that. */

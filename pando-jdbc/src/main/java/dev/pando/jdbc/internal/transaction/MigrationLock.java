@@ -58,7 +58,7 @@ public final class MigrationLock {
         }
     }
 
-    /** A store that has replaced another may show an earlier state for a while. */
+    /** Marks the lock as lost if another member has written. Ignores older states, which a new store may show. */
     void check(Head applied, PendingCommits pending) {
         Head known = Objects.requireNonNull(head);
         if (applied.number() > known.number() && !pending.leadTo(applied)) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * transitions. The transaction's caller reads the state, and notes what the application has seen.
  */
 public final class TrackedTransaction {
-    /** Where a transaction is in its life. One transaction of a member at a time has the <i>turn</i>. */
+    /** Where a transaction is in its life. One transaction of a member at a time has the turn: see {@link Turns}. */
     public enum State {
         /** It has no turn, and waits for nothing: it is new, reads a snapshot, has stalled, or was rejected. */
         IDLE,
@@ -68,13 +68,13 @@ public final class TrackedTransaction {
 
     /** What shows that the transaction's state has every commit that was acknowledged before it began. */
     public enum Freshness {
-        /** Nothing does. */
+        /** There is no evidence. */
         GUESS,
         /** By the member's clock, no other member can have written. The leader can still confirm that. */
         CLOCK,
-        /** The clock did, but the lease may have passed since. Other writes would therefore prove nothing. */
+        /** It was {@link #CLOCK}, but the lease may have passed since. Other writes would therefore prove nothing. */
         LAPSED,
-        /** The leader's response to a later command does. */
+        /** The leader has confirmed it, in its response to a later command. */
         PROVEN
     }
 
@@ -136,7 +136,7 @@ public final class TrackedTransaction {
         return current == State.ENDED || current == State.FAILED || current == State.IN_DOUBT;
     }
 
-    /** Returns whether the transaction has ever asked for its turn. The core knows nothing of any other. */
+    /** Returns whether the transaction has ever asked for its turn. If not, the core does not know it. */
     public boolean hasAskedForTurn() {
         return caller != null;
     }
