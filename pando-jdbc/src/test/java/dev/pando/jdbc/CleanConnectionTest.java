@@ -33,6 +33,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("real-clock")
 @Tag("extended")
 final class CleanConnectionTest {
+    // SQL states
+    private static final String UNIQUE_VIOLATION = "23505";
+    private static final String FOREIGN_KEY_VIOLATION = "23503";
+    private static final String CHECK_VIOLATION = "23514";
+    private static final String SERIALIZATION_FAILURE = "40001";
+    private static final String QUERY_CANCELED = "57014";
+    private static final String CANNOT_CONNECT = "08001";
+    private static final String CONNECTION_CLOSED = "08003";
+    private static final String CONNECTION_FAILURE = "08006";
+    private static final String PARTLY_DONE = "HY000";
+
     private static final String ENDLESS =
             "WITH RECURSIVE n(i) AS (SELECT v FROM t UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n";
 
@@ -71,7 +82,7 @@ final class CleanConnectionTest {
         List<String> script = List.of(begin, "INSERT INTO t VALUES (9)", "INSERT INTO t VALUES (1)", "COMMIT");
         Statement statement = db.createStatement();
 
-        failsWith("23505", () -> statement.executeUpdate(String.join(";", script)));
+        failsWith(UNIQUE_VIOLATION, () -> statement.executeUpdate(String.join(";", script)));
         rows(db, "INSERT INTO t VALUES (2)");
         for (String sql : script) {
             statement.addBatch(sql);
@@ -87,9 +98,9 @@ final class CleanConnectionTest {
         String script = "BEGIN; INSERT INTO t VALUES (1); COMMIT";
         Statement statement = db.createStatement();
 
-        failsWith("23505", () -> statement.executeUpdate(script));
+        failsWith(UNIQUE_VIOLATION, () -> statement.executeUpdate(script));
         rows(db, "ROLLBACK");
-        failsWith("23505", () -> statement.executeUpdate(script));
+        failsWith(UNIQUE_VIOLATION, () -> statement.executeUpdate(script));
         rows(db, "INSERT INTO t VALUES (2)");
 
         assertThatThrownBy(() -> rows(db, "ROLLBACK")).hasMessageContaining("no transaction is active");
@@ -100,7 +111,7 @@ final class CleanConnectionTest {
         rows(db, "BEGIN");
 
         failsWith(
-                "23505",
+                UNIQUE_VIOLATION,
                 () -> db.createStatement().executeUpdate("INSERT INTO t VALUES (2); INSERT INTO t VALUES (1)"));
         rows(db, "COMMIT");
 
@@ -112,7 +123,7 @@ final class CleanConnectionTest {
         rows(db, "CREATE TABLE payments (id PRIMARY KEY)", "CREATE TABLE account (cents CHECK (cents >= 0))");
         rows(db, "INSERT INTO account VALUES (100)");
 
-        failsWith("23514", () -> Payments.pay(db, "large", 500));
+        failsWith(CHECK_VIOLATION, () -> Payments.pay(db, "large", 500));
         Payments.pay(db, "small", 1);
 
         assertThat(rows(other, "SELECT id FROM payments")).isEqualTo("small");
@@ -133,7 +144,7 @@ final class CleanConnectionTest {
         db.setAutoCommit(false);
         rows(db, "INSERT INTO child VALUES (9)");
 
-        failsWith("23503", () -> db.setAutoCommit(true));
+        failsWith(FOREIGN_KEY_VIOLATION, () -> db.setAutoCommit(true));
 
         assertThat(db.getAutoCommit()).isFalse();
         db.rollback();
@@ -159,7 +170,7 @@ final class CleanConnectionTest {
             insert.cancel();
         }
 
-        failsWith("HY000", batch);
+        failsWith(PARTLY_DONE, batch);
         int stored = Integer.parseInt(rows(other, "SELECT count(*) FROM t")) - 1;
         assertThatThrownBy(batch::get)
                 .cause()
@@ -184,7 +195,7 @@ final class CleanConnectionTest {
 
         statement.cancel();
 
-        failsWith("HY000", batch);
+        failsWith(PARTLY_DONE, batch);
         assertThatThrownBy(batch::get)
                 .cause()
                 .isInstanceOfSatisfying(
@@ -207,7 +218,7 @@ final class CleanConnectionTest {
         assertThat(waiting.get()).isEqualTo("20");
     }
 
-    /** A watchdog often checks that before it cancels or aborts. */
+    /** A watchdog often calls {@code isClosed()} before it cancels or aborts. */
     @Test
     void isClosedDoesNotWaitForARunningCall() throws Exception {
         Statement statement = db.createStatement();
@@ -222,7 +233,7 @@ final class CleanConnectionTest {
         boolean hasReturned = isEitherClosed.isDone();
         statement.cancel();
 
-        failsWith("57014", running);
+        failsWith(QUERY_CANCELED, running);
         assertThat(hasReturned).isTrue();
         assertThat(isEitherClosed.get()).isFalse();
     }
@@ -231,10 +242,10 @@ final class CleanConnectionTest {
     void commitFailsAfterAStatementHasRolledBackEarlierWrites() throws SQLException {
         db.setAutoCommit(false);
         rows(db, "INSERT INTO t VALUES (2)");
-        failsWith("23505", () -> rows(db, "INSERT OR ROLLBACK INTO t VALUES (1)"));
+        failsWith(UNIQUE_VIOLATION, () -> rows(db, "INSERT OR ROLLBACK INTO t VALUES (1)"));
 
-        failsWith("23505", () -> rows(db, "INSERT INTO t VALUES (3)"));
-        failsWith("23505", db::commit);
+        failsWith(UNIQUE_VIOLATION, () -> rows(db, "INSERT INTO t VALUES (3)"));
+        failsWith(UNIQUE_VIOLATION, db::commit);
 
         assertThat(rows(db, "SELECT v FROM t")).isEqualTo("1");
     }
@@ -251,7 +262,7 @@ final class CleanConnectionTest {
 
         statement.cancel();
 
-        failsWith("57014", () -> Sql.text(result));
+        failsWith(QUERY_CANCELED, () -> Sql.text(result));
     }
 
     @Test
@@ -259,11 +270,11 @@ final class CleanConnectionTest {
         db.setAutoCommit(false);
         rows(db, "DELETE FROM t");
         source.close();
-        failsWith("08001", () -> DriverManager.getConnection(source.getUrl() + "&listen=127.0.0.1:0&join=x&found"));
+        failsWith(CANNOT_CONNECT, () -> DriverManager.getConnection(source.getUrl() + "&listen=127.0.0.1:0&join=x&found"));
 
         db.rollback();
 
-        failsWith("08006", () -> rows(db, "SELECT * FROM t"));
+        failsWith(CONNECTION_FAILURE, () -> rows(db, "SELECT * FROM t"));
     }
 
     @Test
@@ -272,8 +283,8 @@ final class CleanConnectionTest {
         rows(db, "UPDATE t SET v = v + 1 RETURNING v");
         elsewhere(() -> rows(other, "UPDATE t SET v = 7")).get();
 
-        failsWith("40001", db::commit);
-        failsWith("40001", db::commit);
+        failsWith(SERIALIZATION_FAILURE, db::commit);
+        failsWith(SERIALIZATION_FAILURE, db::commit);
 
         db.rollback();
         db.commit();
@@ -286,8 +297,8 @@ final class CleanConnectionTest {
         rows(db, "UPDATE t SET v = v + 1 RETURNING v");
         elsewhere(() -> rows(other, "UPDATE t SET v = 7")).get();
 
-        failsWith("40001", () -> db.setAutoCommit(true));
-        failsWith("40001", db::commit);
+        failsWith(SERIALIZATION_FAILURE, () -> db.setAutoCommit(true));
+        failsWith(SERIALIZATION_FAILURE, db::commit);
 
         db.setAutoCommit(true);
         assertThat(rows(db, "SELECT v FROM t")).isEqualTo("7");
@@ -301,7 +312,7 @@ final class CleanConnectionTest {
         db.abort(Runnable::run);
 
         db.rollback();
-        failsWith("08003", db::commit);
+        failsWith(CONNECTION_CLOSED, db::commit);
         assertThat(rows(other, "UPDATE t SET v = 2 RETURNING v")).isEqualTo("2");
     }
 
@@ -311,7 +322,7 @@ final class CleanConnectionTest {
         Statement limited = db.createStatement();
         limited.setQueryTimeout(1);
 
-        failsWith("57014", () -> limited.execute(ENDLESS));
+        failsWith(QUERY_CANCELED, () -> limited.execute(ENDLESS));
 
         assertThat(rows(db, "UPDATE t SET v = 2 RETURNING v")).isEqualTo("2");
     }

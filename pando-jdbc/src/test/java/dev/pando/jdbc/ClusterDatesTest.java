@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Gives the members of one cluster different properties for dates. */
+/** Checks that a cluster keeps one format for dates, although its members' URLs may ask for different ones. */
 @Tag("real-clock")
 @Tag("extended")
 final class ClusterDatesTest {

@@ -27,6 +27,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("real-clock")
 @Tag("extended")
 final class ConnectionSettingsTest {
+    // SQL states
+    private static final String SERIALIZATION_FAILURE = "40001";
+    private static final String READ_ONLY_TRANSACTION = "25006";
+
     private PandoDataSource source;
     private Connection db;
     private Connection other;
@@ -57,7 +61,7 @@ final class ConnectionSettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"SELECT count(*) FROM t", "SELECT 1 FROM sqlite_master", "PRAGMA user_version"})
-    void testQueryWhoseResultIsIgnoredLeavesNoTransaction(String query) throws Exception {
+    void poolsTestQueryWhoseResultIsIgnoredLeavesNoTransaction(String query) throws Exception {
         db.setAutoCommit(false);
         elsewhere(() -> {
                     try (Statement test = db.createStatement()) {
@@ -82,7 +86,7 @@ final class ConnectionSettingsTest {
                 })
                 .get();
 
-        failsWith("40001", () -> rows(other, "PRAGMA busy_timeout = 0", "DELETE FROM t"));
+        failsWith(SERIALIZATION_FAILURE, () -> rows(other, "PRAGMA busy_timeout = 0", "DELETE FROM t"));
     }
 
     @Test
@@ -115,7 +119,7 @@ final class ConnectionSettingsTest {
         assertThat(rows(db, "SELECT count(*) FROM t")).isEqualTo("10");
 
         elsewhere(() -> rows(other, "BEGIN IMMEDIATE")).get();
-        failsWith("40001", () -> rows(db, "DELETE FROM t"));
+        failsWith(SERIALIZATION_FAILURE, () -> rows(db, "DELETE FROM t"));
     }
 
     @Test
@@ -123,7 +127,7 @@ final class ConnectionSettingsTest {
         elsewhere(() -> rows(other, "BEGIN IMMEDIATE")).get();
         db.setNetworkTimeout(Runnable::run, 20);
 
-        failsWith("40001", () -> rows(db, "DELETE FROM t"));
+        failsWith(SERIALIZATION_FAILURE, () -> rows(db, "DELETE FROM t"));
 
         assertThat(db.getNetworkTimeout()).isEqualTo(20);
         assertThat(db.isClosed()).isFalse();
@@ -156,17 +160,17 @@ final class ConnectionSettingsTest {
 
         try (Statement limited = other.createStatement()) {
             limited.setQueryTimeout(1);
-            failsWith("40001", () -> limited.execute("DELETE FROM t"));
+            failsWith(SERIALIZATION_FAILURE, () -> limited.execute("DELETE FROM t"));
         }
         assertThat(rows(other, "PRAGMA busy_timeout = 10")).isEqualTo("10");
-        failsWith("40001", () -> rows(other, "BEGIN EXCLUSIVE"));
+        failsWith(SERIALIZATION_FAILURE, () -> rows(other, "BEGIN EXCLUSIVE"));
         assertThatThrownBy(() -> rows(other, "COMMIT")).hasMessageContaining("no transaction is active");
     }
 
     @Test
     void queryOnlyRejectsWrites() throws SQLException {
         assertThat(rows(db, "PRAGMA query_only = ON", "PRAGMA query_only")).isEqualTo("1");
-        failsWith("25006", () -> rows(db, "INSERT INTO t VALUES (1)"));
+        failsWith(READ_ONLY_TRANSACTION, () -> rows(db, "INSERT INTO t VALUES (1)"));
 
         assertThat(rows(db, "PRAGMA query_only = 0", "INSERT INTO t VALUES (2)", "SELECT v FROM t"))
                 .isEqualTo("2");
@@ -181,9 +185,9 @@ final class ConnectionSettingsTest {
             report.setReadOnly(true);
             report.setAutoCommit(isAutoCommit);
 
-            failsWith("25006", prepared::executeQuery);
-            failsWith("25006", () -> rows(report, "PRAGMA query_only = OFF", "DROP TABLE t"));
-            failsWith("25006", () -> rows(report, "PRAGMA user_version = 1"));
+            failsWith(READ_ONLY_TRANSACTION, prepared::executeQuery);
+            failsWith(READ_ONLY_TRANSACTION, () -> rows(report, "PRAGMA query_only = OFF", "DROP TABLE t"));
+            failsWith(READ_ONLY_TRANSACTION, () -> rows(report, "PRAGMA user_version = 1"));
 
             report.setAutoCommit(true);
             report.setReadOnly(false);
@@ -201,7 +205,7 @@ final class ConnectionSettingsTest {
     }
 
     @Test
-    void resultAfterAWriteHasItsColumnsSizes() throws SQLException {
+    void resultAfterAWriteReportsPrecisionAndScale() throws SQLException {
         rows(db, "BEGIN", "INSERT INTO t VALUES (1)");
 
         ResultSetMetaData columns =

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Kills and pauses {@link WriterProcess}es that hold the write lock or wait for it. The lease is far longer than
- * {@code busy_timeout}, so a write fails unless the lock moves on without it.
+ * {@code busy_timeout}, so a write fails unless the lock passes to the next writer before the lease expires.
  */
 @Tag("real-clock")
 @Tag("slow")
@@ -168,11 +168,11 @@ final class DeadHolderTest {
         private final String url;
         private Process process;
 
-        Writer(String address, String place) throws IOException {
+        Writer(String address, String clusterOptions) throws IOException {
             this.address = address;
             this.url = "jdbc:pando:" + dir.resolve("data" + writers.size()) + "?lease=10m&busy_timeout="
                     + RealClock.TIMEOUT_MS + "&election-timeout=" + RealClock.ELECTION_TIMEOUT.toMillis() + "ms&"
-                    + place;
+                    + clusterOptions;
             launch();
         }
 

@@ -41,6 +41,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real-clock")
 @Tag("slow")
 final class DeclaredCommandsTest {
+    // SQL states
+    private static final String CANNOT_CONNECT = "08001";
+
     private static final Run DOUBLE = new Run("UPDATE t SET v = v * 2 RETURNING v");
 
     private String url;
@@ -106,7 +109,7 @@ final class DeclaredCommandsTest {
             results.add(service.submitAsync(increment));
         }
 
-        assertThat(service.submit(increment)).isEqualTo("302");
+        assertThat(service.submit(increment)).isEqualTo("302"); // after 1 + 300 asynchronous increments
         assertThat(results)
                 .map(CompletableFuture::join)
                 .isEqualTo(IntStream.rangeClosed(1, 301)
@@ -221,7 +224,7 @@ final class DeclaredCommandsTest {
 
         PandoDriver.stop(url);
 
-        failsWith("08001", () -> DriverManager.getConnection(url));
+        failsWith(CANNOT_CONNECT, () -> DriverManager.getConnection(url));
     }
 
     @Test

@@ -24,9 +24,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests a cluster of one through its URL. */
+/** Tests the driver's transactions, URL options and errors on a cluster of one member. */
 @Tag("real-clock")
 final class DriverTest {
+    // SQL states
+    private static final String UNIQUE_VIOLATION = "23505";
+    private static final String FOREIGN_KEY_VIOLATION = "23503";
+    private static final String SERIALIZATION_FAILURE = "40001";
+    private static final String QUERY_CANCELED = "57014";
+    private static final String CONNECTION_FAILURE = "08006";
+    private static final String LIMIT_EXCEEDED = "54000";
+
     @TempDir
     Path dir;
 
@@ -60,7 +68,7 @@ final class DriverTest {
         PandoDriver.stop(url);
 
         assertThat(db.isValid(1)).isFalse();
-        failsWith("08006", () -> rows(db, "SELECT * FROM t"));
+        failsWith(CONNECTION_FAILURE, () -> rows(db, "SELECT * FROM t"));
         assertThat(rows(connect(""), "SELECT v FROM t")).isEqualTo("10 20");
     }
 
@@ -68,7 +76,7 @@ final class DriverTest {
     @Test
     void connectionStaysTransactionalAfterAStatementHasRolledBack() throws SQLException {
         db.setAutoCommit(false);
-        failsWith("23505", () -> rows(db, "INSERT OR ROLLBACK INTO t VALUES (1, 0)"));
+        failsWith(UNIQUE_VIOLATION, () -> rows(db, "INSERT OR ROLLBACK INTO t VALUES (1, 0)"));
         db.rollback();
         rows(db, "DELETE FROM t");
         db.rollback();
@@ -136,7 +144,7 @@ final class DriverTest {
 
         elsewhere(() -> rows(other, "UPDATE t SET v = 11 WHERE id = 1")).get();
 
-        failsWith("40001", db::commit);
+        failsWith(SERIALIZATION_FAILURE, db::commit);
         assertThat(rows(db, "SELECT v FROM t ORDER BY id")).isEqualTo("11 20");
     }
 
@@ -149,7 +157,7 @@ final class DriverTest {
         Connection other = connect("");
         elsewhere(() -> rows(other, "UPDATE t SET v = 11 WHERE id = 1")).get();
 
-        failsWith("40001", () -> rows(db, "INSERT INTO t VALUES (5, 50)"));
+        failsWith(SERIALIZATION_FAILURE, () -> rows(db, "INSERT INTO t VALUES (5, 50)"));
     }
 
     @Test
@@ -186,7 +194,7 @@ final class DriverTest {
         PreparedStatement duplicate = db.prepareStatement("INSERT INTO t VALUES (1, ?)");
         duplicate.setBytes(1, new byte[500_000]);
         for (int i = 0; i < 80; i++) {
-            failsWith("23505", duplicate::execute);
+            failsWith(UNIQUE_VIOLATION, duplicate::execute);
         }
         rows(db, "INSERT INTO t VALUES (3, 30)");
         db.commit();
@@ -215,7 +223,7 @@ final class DriverTest {
         Statement batch = db.createStatement();
         batch.addBatch("INSERT INTO t VALUES (1, 1)");
 
-        failsWith("23505", batch::executeBatch);
+        failsWith(UNIQUE_VIOLATION, batch::executeBatch);
     }
 
     @Test
@@ -296,9 +304,9 @@ final class DriverTest {
                 "CREATE TABLE c (t REFERENCES t ON DELETE CASCADE DEFERRABLE INITIALLY DEFERRED)",
                 "INSERT INTO c VALUES (1), (2), (8)");
 
-        failsWith("23503", () -> rows(enforcing, "INSERT INTO c VALUES (9)"));
+        failsWith(FOREIGN_KEY_VIOLATION, () -> rows(enforcing, "INSERT INTO c VALUES (9)"));
         rows(enforcing, "BEGIN", "INSERT INTO c VALUES (9)");
-        failsWith("23503", () -> rows(enforcing, "COMMIT"));
+        failsWith(FOREIGN_KEY_VIOLATION, () -> rows(enforcing, "COMMIT"));
         rows(enforcing, "INSERT INTO t VALUES (9, 90)", "DELETE FROM t WHERE id = 1", "COMMIT");
         rows(
                 enforcing,
@@ -325,8 +333,8 @@ final class DriverTest {
         insert.execute();
         insert.setString(1, "c".repeat(700_000));
 
-        failsWith("54000", insert::execute);
-        failsWith("54000", db::commit);
+        failsWith(LIMIT_EXCEEDED, insert::execute);
+        failsWith(LIMIT_EXCEEDED, db::commit);
         assertThat(rows(db, "SELECT count(*) FROM t")).isEqualTo("3");
     }
 
@@ -336,7 +344,7 @@ final class DriverTest {
         rows(limited, "BEGIN", "DELETE FROM t");
 
         failsWith(
-                "57014",
+                QUERY_CANCELED,
                 () -> rows(
                         limited, "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i FROM n) SELECT count(*) FROM n"));
         assertThat(rows(db, "UPDATE t SET v = v + 1 RETURNING v")).isEqualTo("11 21");

@@ -50,7 +50,7 @@ final class DriverBackend implements Backend {
     /** The number of statements in that transaction. */
     private int statements;
 
-    /** That number before the latest statement, which may not be part of the transaction. */
+    /** {@link #statements} before the latest statement, which may not be part of the transaction. */
     private int statementsBefore;
 
     /** The number of writes that the running call has committed, as a batch or a script can. */
@@ -181,7 +181,7 @@ final class DriverBackend implements Backend {
         return run(current -> current.open(sql, values, maxRows, locksForReads()));
     }
 
-    /** Any other test query shows the pool nothing, because it ignores the result. So no transaction has begun. */
+    /** Returns a task that ends a transaction whose only statement was an ignored read, as in a pool's test query. */
     @Override
     public Runnable ifResultIsIgnored() {
         SqlTransaction current = statementsBefore == 0 && statements == 1 ? transaction : null;

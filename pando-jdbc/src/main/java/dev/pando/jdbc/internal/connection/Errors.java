@@ -32,7 +32,7 @@ import org.sqlite.core.Codes;
  * Gives errors the standard SQLStates and exception classes, by which pools and frameworks translate them. Stateless.
  *
  * <p>HikariCP discards a connection after an error of class 08 or with the state 0A000, and its version 5 also after
- * any {@link java.sql.SQLTimeoutException}. The driver uses only the first, and only once no transaction is left. Spring
+ * any {@link java.sql.SQLTimeoutException}. The driver uses only class 08, and only once no transaction is left. Spring
  * retries the errors of class 40, so those are never permanent.
  */
 final class Errors {

@@ -38,7 +38,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the connections of one member share. Thread-safe. */
+/** Opens the JDBC connections of one member, which share its store, write lock and {@link Barriers}. Thread-safe. */
 public final class MemberDatabase {
     private static final Logger log = LoggerFactory.getLogger(MemberDatabase.class);
 
@@ -57,7 +57,7 @@ public final class MemberDatabase {
     final TransactionRunner transactions;
     final long leaseNanos;
 
-    /** A command has the changes in Base64. */
+    /** The limit for a transaction's changes. A command carries them in Base64, which needs 4 bytes for every 3. */
     final int maxChangeBytes;
 
     private final LocalView view;

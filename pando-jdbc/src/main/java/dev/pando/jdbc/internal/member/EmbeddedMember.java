@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The member of one data directory. The first connection starts it, and later ones share it. Thread-safe.
+ * Runs the member of a data directory. The first connection starts it, and later ones share it. Thread-safe.
  *
  * <p>The JVM runs its shutdown hooks concurrently, and does not show whether the application's own have ended. This
  * class therefore stops the member as soon as it has no connection, and a later connection starts it again. The JVM then

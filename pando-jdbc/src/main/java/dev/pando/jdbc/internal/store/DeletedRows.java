@@ -50,7 +50,7 @@ final class DeletedRows {
                         + "')");
     }
 
-    /** A cell has an id and the coordinates. The table's further columns follow two others in its table of row ids. */
+    /** Zeroes each R*Tree node after its last cell. A cell has an id and coordinates, but no auxiliary columns. */
     private static void clearUnusedCells(Connection copy, String table) throws SQLException {
         int coordinates = countColumns(copy, table) - 1 - (countColumns(copy, table + "_rowid") - 2);
         int cellBytes = Long.BYTES + coordinates * Integer.BYTES;

@@ -35,7 +35,7 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The driver's database on one member, with the replicated write lock. Application threads use its {@link #writer} and
+ * Holds one member's copy of the database and of the {@link WriteLock}. Application threads use its {@link #writer} and
  * its {@link #snapshots}, and may read the lock and the head. The other methods run on the state machine thread.
  */
 public final class DriverStore implements EffectStore<Connection, Connection>, SharedStore, Browsable {

@@ -208,7 +208,7 @@ public final class SharedWriter {
         return database;
     }
 
-    /** Ends the reservation. Not called after a failure, so that no draft builds on half a commit. */
+    /** Ends the reservation. Not called after a failed batch, so that no draft builds on half a commit. */
     void release() {
         locked(() -> {
             isReserved = false;

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * leader's check of each commit keeps them correct, whatever happens to the lock. Times are replicated. Immutable.
  *
  * <p>The application's command handlers wait in the same queue. They hold the lock together, for one <i>turn</i> in
- * which any handler may run. It lasts until each waiting session has submitted a command again, or its lease has passed.
+ * which any handler may run. It lasts until each waiting session has resubmitted a command, or its lease has passed.
  *
  * @param queue the holder, and then the processes that wait, in the order of their requests
  * @param sinceMs when the holder received the lock

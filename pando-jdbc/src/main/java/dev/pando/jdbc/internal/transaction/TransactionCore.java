@@ -332,7 +332,7 @@ public final class TransactionCore {
         return turns.hasWaiters() && turns.stallNanos() > nowNanos ? turns.stallNanos() : NEVER;
     }
 
-    /** A holder whose own thread has waited for a whole lease was not continued on another thread. */
+    /** Takes the turn from a stalled holder. Waiters on the holder's own thread have blocked it, so they fail. */
     private void handleStall() {
         for (TrackedTransaction waiter : turns.waiters()) {
             if (turns.sharesThreadWithHolder(waiter)) {
