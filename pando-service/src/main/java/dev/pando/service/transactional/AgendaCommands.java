@@ -24,7 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Turns an operator's {@linkplain AgendaRequests commands} into effects. Runs on the state machine thread. */
+/** Turns {@linkplain AgendaRequests retry and drop requests} into {@link Effect}s, on the state machine thread. */
 record AgendaCommands<W, V>(
         EffectStore<W, V> store, LeaderAgenda<W, V> agenda, DeadlineKinds<W, V> deadlines, long timeoutNanos) {
     private static final byte[] NO_CHANGES = {};

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** What a transactional service's leader keeps in memory about its {@code Agenda}. Runs on the state machine thread. */
+/** The leader's in-memory state for scheduled commands and outbox deliveries. Runs on the state machine thread. */
 final class LeaderAgenda<W, V> {
     final Schedules<W, V> schedules;
 
@@ -56,7 +56,7 @@ final class LeaderAgenda<W, V> {
         mustFindStranded = store.hasAgenda();
     }
 
-    /** Must precede the batch's handlers, whose messages are not committed. */
+    /** Must run before the batch's handlers, so that deliveries do not see their uncommitted messages. */
     void beginBatch(TransactionBatch batch) {
         lease.beginBatch();
         schedules.beginBatch(batch.leader.dateMs());
@@ -71,7 +71,7 @@ final class LeaderAgenda<W, V> {
         lease.endBatch(batch);
     }
 
-    /** Another release may have sent such messages after this member had become ready. */
+    /** Reports messages in outboxes that this release lacks. A leader with another release may have sent them. */
     private void reportStranded(TransactionBatch batch) {
         Optional<String> stranded;
         try {
@@ -145,7 +145,7 @@ final class LeaderAgenda<W, V> {
             return new Message(route.name(), route.maxMessages(), randomId(), json);
         }
 
-        /** Has the bits of version 4. */
+        /** Returns a version 4 UUID from the run's random source. The masks set the version and variant bits. */
         private UUID randomId() {
             long high = (run.random().nextLong() & ~0xf000L) | 0x4000L;
             return new UUID(high, (run.random().nextLong() >>> 2) | Long.MIN_VALUE);

@@ -9,7 +9,10 @@ import dev.pando.service.tools.JsonService;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Finds waiting messages and scheduled commands for which a release has no code. Runs on the state machine thread. */
+/**
+ * Finds <i>stranded</i> work: stored messages and scheduled commands that this release has no code for. Runs on the
+ * state machine thread.
+ */
 final class StrandedWork {
     private final HandlerSet<?, ?> handlers;
 

@@ -12,8 +12,8 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 
 /**
- * Makes a mapper reject a null for a primitive, while an added field is still 0 or false in older data. Jackson has
- * only one setting for both cases.
+ * Makes a mapper reject an explicit null for a primitive field, but read an absent field as 0 or false. Data that was
+ * written before the field was added lacks it. Jackson has only one setting for both cases.
  */
 @SuppressWarnings("serial") // Jackson's classes are serializable, but these are never serialized
 final class AddedPrimitives extends BeanDeserializerModifier {

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Recognizes the types whose values the default mapper always reads back as they were written. */
+/** Recognizes <i>certain</i> types: the default mapper always reads their values back unchanged. */
 final class CertainTypes {
     private static final Set<Class<?>> CONTAINERS =
             Set.of(Optional.class, Collection.class, List.class, Set.class, Map.class);
@@ -33,7 +33,7 @@ final class CertainTypes {
 
     private CertainTypes() {}
 
-    /** Such a type consists of scalars in records, arrays, optionals, lists, sets, maps and sealed interfaces. */
+    /** Returns whether a type has only scalars in records, arrays, optionals, lists, sets, maps and sealed types. */
     static boolean includes(JavaType type) {
         return new CertainTypes().isCertain(TypeFactory.defaultInstance().constructType(PlainTypes.of(type)));
     }

@@ -30,7 +30,7 @@ public record DecodedSize(int objectBytes, int propertyBytes, int elementBytes, 
     /** The first array of a list or a map that is not empty. */
     private static final int FIRST_ARRAY_BYTES = 64;
 
-    /** These are no numbers, or share the boxes of small values. */
+    /** Decoding a small number into one of these allocates no box: the JVM caches it, or the type is not numeric. */
     private static final Set<Class<?>> NOT_ALLOCATED =
             Set.of(String.class, Boolean.class, Byte.class, Short.class, Integer.class, Long.class);
 
@@ -113,7 +113,7 @@ public record DecodedSize(int objectBytes, int propertyBytes, int elementBytes, 
         return false;
     }
 
-    /** No comma precedes the first property. */
+    /** Returns the extra cost of an object's first property. Later properties are counted at their commas. */
     private int firstPropertyBytes() {
         return elementBytes + (propertyBytes == 0 ? 0 : FIRST_ARRAY_BYTES);
     }

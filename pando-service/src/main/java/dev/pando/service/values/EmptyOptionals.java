@@ -14,7 +14,7 @@ import com.fasterxml.jackson.databind.util.NameTransformer;
 import java.io.IOException;
 import java.util.List;
 
-/** Reads a plain class's optional field as empty if the JSON lacks it. Jackson would leave it null. */
+/** Sets an optional field of a non-record class to empty if the JSON lacks it. Jackson would leave it null. */
 @SuppressWarnings("serial") // Jackson's classes are serializable, but these are never serialized
 final class EmptyOptionals extends DelegatingDeserializer {
     /** The attribute of a reader that leaves such a field null, so that all releases compute the same outcome. */
@@ -27,7 +27,7 @@ final class EmptyOptionals extends DelegatingDeserializer {
         this.optionals = optionals;
     }
 
-    /** Returns a mapper that does so for each part of a type. It is the given one if the type has no such field. */
+    /** Returns a mapper that fills the optional fields anywhere in a type, or {@code mapper} if it can have none. */
     static ObjectMapper mapperFor(JavaType type, ObjectMapper mapper) {
         if (Types.partsWithFieldsOf(type).stream()
                 .allMatch(part -> optionalsOf(part).isEmpty() && !Types.isOpen(part))) {

@@ -101,7 +101,7 @@ final class ExactNumbers extends JsonParserDelegate {
         return text.length() <= digits && text.indexOf('e') < 0 && text.indexOf('E') < 0;
     }
 
-    /** Each JDK prints a binary number with its own count of digits, and may round the last one either way. */
+    /** Returns whether {@code value} matches {@code text} up to its last digit, which JDKs may round either way. */
     static boolean isSame(String text, double value, String printed) {
         if (text.equals(printed)) {
             return true;

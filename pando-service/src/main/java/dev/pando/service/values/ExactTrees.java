@@ -17,7 +17,7 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a {@link JsonNode} with every digit of its numbers. A number that a double prints alike stays a double. */
+/** Reads a {@link JsonNode} without rounding: a fraction becomes a double only if that prints as the same text. */
 @SuppressWarnings("serial") // Jackson's classes are serializable, but these are never serialized
 final class ExactTrees<T extends JsonNode> extends StdDeserializer<T> {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -78,7 +78,7 @@ final class ExactTrees<T extends JsonNode> extends StdDeserializer<T> {
             in.nextToken();
         }
         if (in.hasToken(JsonToken.FIELD_NAME)
-                || in.hasToken(JsonToken.END_OBJECT)) { // a creator's caller has opened it
+                || in.hasToken(JsonToken.END_OBJECT)) { // the caller may have consumed the opening brace
             ObjectNode object = NODES.objectNode();
             for (; in.hasToken(JsonToken.FIELD_NAME); in.nextToken()) {
                 String name = in.currentName();

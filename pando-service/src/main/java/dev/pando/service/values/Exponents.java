@@ -37,7 +37,7 @@ public final class Exponents {
         }
     }
 
-    /** Returns false if bytes certainly have no exponent beyond the limit, unless a string hides it in escapes. */
+    /** A quick scan: false means that no exponent exceeds the limit, unless a string spells one with escapes. */
     public static boolean mayExceedLimit(byte[] json) {
         for (int i = 1; i < json.length; i++) {
             boolean isMark = json[i] == 'e' || json[i] == 'E';

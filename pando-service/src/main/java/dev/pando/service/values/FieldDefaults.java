@@ -43,7 +43,7 @@ final class FieldDefaults {
     private FieldDefaults() {}
 
     /**
-     * Returns those of a class's fields that creating an instance provably leaves alone.
+     * Returns the fields without a default: no constructor assigns them, directly or through a method that it calls.
      *
      * @param hasArguments false if the constructor without parameters creates the instance
      */
@@ -115,7 +115,7 @@ final class FieldDefaults {
         }
     }
 
-    /** @param indexes those of a name and of a descriptor, in two bytes each */
+    /** @param indexes two constant pool indexes: the name's in the high 16 bits, the descriptor's in the low 16 */
     private Symbol symbolOf(int indexes) {
         return new Symbol(texts.getOrDefault(indexes >>> 16, ""), texts.getOrDefault(indexes & 0xffff, ""));
     }
@@ -134,7 +134,7 @@ final class FieldDefaults {
         }
     }
 
-    /** An operand can look like an instruction. A field may then count as having a default, which rejects nothing. */
+    /** Scans bytes without parsing instructions. A false match only makes a field count as having a default. */
     private void addUses(byte[] code, Set<Symbol> used) {
         for (int i = 0; i + 2 < code.length; i++) {
             int instruction = code[i] & 0xff;

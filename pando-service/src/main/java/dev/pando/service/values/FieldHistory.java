@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the releases that have led may have left in a table's rows, for a value or one of its parts. A row does not show
- * why it lacks a field. This history tells a field that was added later from one that was empty or has another name. A
- * service records it as JSON. Immutable.
+ * Records how the releases that have run as leader declared a table's value, or one of its parts. A stored row may lack
+ * a field because the field was added later, was empty, or had another name. The row does not show which, but this
+ * history does. A service records it as JSON. Immutable.
  *
  * @param parts by their names in the latest {@link RowShape}, without those that have nothing to record
  * @param names the other names under which rows may have this field
@@ -79,7 +79,7 @@ public record FieldHistory(
         return linked;
     }
 
-    /** Returns the history once a release with this layout has led. */
+    /** Returns the history after a release with this layout has become leader. */
     public FieldHistory followedBy(RowLayout layout) {
         return including(layout.shape(), List.of(), (path, field) -> {
             boolean isPrimitive =
@@ -118,7 +118,7 @@ public record FieldHistory(
         return new FieldHistory(next, names, isNullable, wasPrimitive);
     }
 
-    /** Returns the name under which this history has a field that an object has renamed, or else null. */
+    /** Returns the name under which this history knows a renamed field, or null if the field was not renamed. */
     private @Nullable String oldNameOf(String name, RowShape field, RowShape object) {
         if (parts.containsKey(name)) {
             return null;
@@ -133,7 +133,7 @@ public record FieldHistory(
                 .orElse(null);
     }
 
-    /** A name that the object gives to a field of its own is no other name of this one. */
+    /** Adds names and flags to this field's history, except for names that belong to a current field of the object. */
     private FieldHistory adding(Set<String> otherNames, FieldHistory news, RowShape object) {
         SortedSet<String> all = new TreeSet<>(names);
         all.addAll(otherNames);

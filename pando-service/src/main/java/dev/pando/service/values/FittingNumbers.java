@@ -28,8 +28,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a mapper reject a request's scalar that its field would change: 200 for a byte, 1e39 for a float, 2 for a
- * boolean, the text NaN for a number, or an empty text for anything that reads it as null. A fraction is rounded to the
+ * Makes a mapper reject a scalar in a request if decoding would silently change it: 200 for a byte, 1e39 for a float, 2
+ * for a boolean, the text NaN for a number, or an empty text that would become null. A fraction is still rounded to the
  * nearest float or double, because that is what those types mean.
  */
 @SuppressWarnings("serial") // Jackson's classes are serializable, but these are never serialized
@@ -38,7 +38,6 @@ final class FittingNumbers extends BeanDeserializerModifier {
     private static final Pattern INTEGER = Pattern.compile("[+-]?[0-9]+");
     private static final Pattern NOT_ZERO = Pattern.compile("[+-]?[0.]*[1-9].*");
 
-    /** A scalar does not fit its field. */
     static final class MisfitException extends JsonMappingException {
         MisfitException(@Nullable JsonParser in, String problem) {
             super(in, problem);
@@ -102,7 +101,7 @@ final class FittingNumbers extends BeanDeserializerModifier {
 
     private record Keys(Set<Object> seen) {}
 
-    /** Two texts, such as 1 and 01, may give one key. The parser's context of an object holds its keys. */
+    /** Rejects two texts that decode to one map key, such as 1 and 01. The object's parser context holds the keys. */
     private static void requireNew(Object key, JsonStreamContext object, JsonParser in) throws MisfitException {
         Keys keys = object.getCurrentValue() instanceof Keys known ? known : new Keys(new HashSet<>());
         object.setCurrentValue(keys);
@@ -168,7 +167,7 @@ final class FittingNumbers extends BeanDeserializerModifier {
         }
     }
 
-    /** Where the type is {@code Object}, Jackson chooses a double without the caller's knowledge. */
+    /** Rejects lost digits in a field of type {@code Object} or {@code Number}, for which Jackson chooses a double. */
     private static final class Untyped extends JsonParserDelegate {
         Untyped(JsonParser in) {
             super(in);

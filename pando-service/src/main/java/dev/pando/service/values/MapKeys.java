@@ -24,8 +24,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a map whose keys cannot arrive. Jackson writes a key as its {@code toString}, and passes that text to its
- * constructor, so {@code Choice[name=tea]} would become the name of a choice. Stateless.
+ * Finds a map whose keys would be garbled by JSON. Jackson writes a key with {@code toString}, and reads it by passing
+ * that text to the key's constructor: {@code Choice[name=tea]} would become the name of a choice. Stateless.
  */
 public final class MapKeys {
     private MapKeys() {}
@@ -100,7 +100,7 @@ public final class MapKeys {
         }
     }
 
-    /** The compiler declares a record's generated method as final. */
+    /** Returns whether the application wrote the class's {@code toString}. A record's generated one is final. */
     private static boolean hasOwnText(Class<?> type) {
         try {
             Method text = type.getMethod("toString");

@@ -12,7 +12,7 @@ public final class MeteredOutput extends OutputStream {
     /** Accepts any size. */
     public static final LongConsumer UNLIMITED = bytes -> {};
 
-    /** The caller checks a smaller value when it is complete, and can then report its exact size. */
+    /** Output up to this size is not checked here. The caller checks it when it is complete, with its exact size. */
     private static final int UNCHECKED_BYTES = 64 << 10;
 
     private static final int MAX_ARRAY_BYTES = Integer.MAX_VALUE - 8;
@@ -26,7 +26,6 @@ public final class MeteredOutput extends OutputStream {
     /** What the limit has thrown; null until it has. */
     private @Nullable RuntimeException exceeded;
 
-    /** Writes a value. */
     @FunctionalInterface
     public interface Encoder {
         void writeTo(OutputStream out) throws IOException;

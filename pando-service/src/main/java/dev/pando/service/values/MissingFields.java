@@ -50,7 +50,7 @@ final class MissingFields extends BeanDeserializerModifier {
         this.mayBeIgnored = mayBeIgnored;
     }
 
-    /** Its mapper may decode only between {@link UnsetFields#begin} and {@link UnsetFields#close}. */
+    /** A mapper with this module may decode only between {@link UnsetFields#begin} and {@link UnsetFields#close}. */
     static Module moduleFor(JavaType request) {
         List<Field> fields = Types.partsWithFieldsOf(request).stream()
                 .flatMap(part -> Property.readableOf(part).stream())
@@ -162,7 +162,7 @@ final class MissingFields extends BeanDeserializerModifier {
                 || (property.hasGetter() && Nulls.isMarked(property.getGetter().getAnnotated()));
     }
 
-    /** A constructor may give a null a default, so a null is a mistake only once the constructor has failed. */
+    /** Reports a record's null component. The constructor runs first, because it may replace a null by a default. */
     private static final class OfRecord extends ValueInstantiator.Delegating {
         private final DeserializationConfig config;
 

@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("serial") // Jackson's classes are serializable, but these are never serialized
 final class MissingPrimitives extends BeanDeserializerModifier {
-    /** Tells which zeros this release omits itself. */
+    /** The service's ordinary configuration, which tells whether this release itself omits a field that is 0. */
     private final DeserializationConfig usual;
 
     private MissingPrimitives(DeserializationConfig usual) {
         this.usual = usual;
     }
 
-    /** Its mapper may decode only within {@link #decode}. */
+    /** A mapper with this module may decode only within {@link #decode}. */
     static Module moduleFor(DeserializationConfig usual) {
         return new SimpleModule("pando-missing-primitives").setDeserializerModifier(new MissingPrimitives(usual));
     }

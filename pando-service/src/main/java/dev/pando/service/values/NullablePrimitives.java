@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Makes a mapper report to {@link UnsetFields} if a row lacks a primitive field that another release could store
- * without a value. Jackson would read 0 or false.
+ * Makes a mapper report to {@link UnsetFields} when a row lacks a primitive field that another release declared as
+ * nullable or optional. Jackson would read the missing value as 0 or false.
  */
 @SuppressWarnings("serial") // Jackson's classes are serializable, but these are never serialized
 final class NullablePrimitives extends BeanDeserializerModifier {
     private final transient Set<RowJson.Field> fields;
 
-    /** Tells which zeros this release omits itself. */
+    /** The service's ordinary configuration, which tells whether this release itself omits a field that is 0. */
     private final DeserializationConfig usual;
 
     private NullablePrimitives(Set<RowJson.Field> fields, DeserializationConfig usual) {

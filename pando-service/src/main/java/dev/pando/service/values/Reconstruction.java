@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the constructors of a value's records again, as a read will. A handler may have changed a record's list since its
- * constructor has checked it. This costs much less than decoding. Stateless.
+ * Checks that the constructors of a value's records still accept their components, as they must when the value is read
+ * back. A handler may have modified a record's list after its construction. Much cheaper than decoding. Stateless.
  */
 final class Reconstruction {
     /** Empty for a record that has no mutable part. */

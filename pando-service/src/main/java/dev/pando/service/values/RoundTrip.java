@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares a request, a result or an error's field with its copy from JSON. It trusts a type whose form the application
- * chooses, with a mapper or an annotation, and one that leaves its classes open. Thread-safe.
+ * Checks that a request, a result or an error's field survives encoding and decoding. The check skips a type whose JSON
+ * the application customizes, with a mapper or an annotation, or that is {@linkplain Types#isOpen open}. Thread-safe.
  */
 public final class RoundTrip {
     /** These annotations lose no data, or the comparison skips what they apply to. */
@@ -44,7 +44,7 @@ public final class RoundTrip {
 
     private final JsonType json;
 
-    /** Null if the type is trusted, or if it cannot change. */
+    /** Null if the check is skipped, or if the type always survives (see {@link CertainTypes}). */
     private final @Nullable ValueComparison comparison;
 
     /** @param mapper the service's mapper, from which the type's own is derived */

@@ -39,8 +39,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a row's parts an exact form where Jackson's own would lose something. Each reader still accepts Jackson's form,
- * and an application's own serializer or deserializer stays in place.
+ * Encodes exactly those JDK values in a row that Jackson would alter, such as a relative path or a pattern with flags.
+ * Each reader still accepts Jackson's form, and an application's own serializer or deserializer stays in place.
  */
 @SuppressWarnings("serial") // Jackson's classes are serializable, but these are never serialized
 final class RowForms extends SimpleModule {

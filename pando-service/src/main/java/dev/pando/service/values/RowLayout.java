@@ -7,12 +7,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The shape of a table's values in this release, with the classes behind it. Immutable.
+ * The {@link RowShape} of a table's values in this release, and the Java field behind each of its fields. Immutable.
  *
- * @param fields by the names of the shape's parts that lead to them
+ * @param fields keyed by path: the names of the shape's parts, from the root to the field
  */
 public record RowLayout(RowShape shape, Map<List<String>, Slot> fields) {
-    /** A field of one of this release's classes. */
     public record Slot(RowJson.Field field, boolean isPrimitive) {}
 
     /** Returns the present name for each other name under which rows may have a field. */

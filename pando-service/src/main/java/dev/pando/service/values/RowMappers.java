@@ -51,7 +51,7 @@ record RowMappers(ObjectMapper usual, ObjectMapper full, Set<String> removedName
                 .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID);
     }
 
-    /** A mapper that writes an enum or a boolean as a number must also read it. */
+    /** Disables Jackson's coercions, such as 1 to true, except those that the mapper needs to read its own output. */
     private static void rejectGuesses(JavaType type, ObjectMapper mapper) {
         AddedPrimitives.rejectNulls(mapper);
         if (!mayWritePositions(type, mapper)) {

@@ -15,12 +15,12 @@ import java.util.TreeSet;
 /**
  * The stored form of a table's value, or of one of its parts. A service records it as JSON. Immutable.
  *
- * @param kind {@link #OBJECT}, {@link #CASES}, {@link #LIST}, {@link #SET}, {@link #MAP}, {@link #ENUM}, {@link #ANY}, or the name of
- *     a scalar's class
+ * @param kind {@link #OBJECT}, {@link #CASES}, {@link #LIST}, {@link #SET}, {@link #MAP}, {@link #ENUM}, {@link #ANY},
+ *     or the name of a scalar's class
  * @param parts an object's fields, a sealed type's cases, an enum's constants, or a container's content
  * @param aliases further names under which this field is read
  * @param removed the fields of this object that {@code @JsonIgnoreProperties} names
- * @param isRequired whether this field has no value that stands for its absence
+ * @param isRequired whether this field is neither optional nor marked as nullable
  */
 @JsonInclude(JsonInclude.Include.NON_DEFAULT)
 @JsonIgnoreProperties(ignoreUnknown = true)

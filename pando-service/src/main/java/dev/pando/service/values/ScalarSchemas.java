@@ -31,8 +31,8 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * Finds the schema of a number, a text or a time by writing samples. Annotations, modules and settings all change their
- * JSON, and a serializer does not say how. Stateless.
+ * Derives the JSON Schema of a number, a text or a time by serializing sample values. Annotations, modules and settings
+ * can all change the JSON of such a type, and a serializer does not describe its output. Stateless.
  */
 final class ScalarSchemas {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -84,7 +84,7 @@ final class ScalarSchemas {
         void write(Object sample, JsonGenerator out) throws IOException;
     }
 
-    /** Has the type and the format of the usual JSON. */
+    /** The schema type and format that a class has by default, and sample values of that class. */
     private record Scalar(String type, String format, List<?> samples) {}
 
     private ScalarSchemas() {}

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The differences between the recorded shape of a table's values and this release's, as far as they can hurt. Immutable. */
+/** Finds changes from a table's recorded {@link RowShape} to this release's that may break stored rows. Immutable. */
 public final class ShapeChanges {
     /** Each type can hold every value of those before it in its list. */
     private static final List<List<String>> WIDENINGS = List.of(

@@ -60,7 +60,7 @@ final class ShapeFinder {
         return part;
     }
 
-    /** @param removed what an annotation on the field, and not on its class, names as removed */
+    /** @param removed the names in {@code @JsonIgnoreProperties} on the enclosing field, as opposed to its class */
     private RowShape find(JavaType type, boolean isCase, Set<String> removed) {
         partCount++;
         if (partCount > RowShape.MAX_PARTS) {

@@ -31,7 +31,7 @@ public final class UndecodableException extends IllegalArgumentException {
         return getCause() == null;
     }
 
-    /** Returns the names that lead to the failing part, each after a dot. For a missing field, it has only the last. */
+    /** Returns the path to the failing part, such as {@code .order.item}. For a missing field, only the last step. */
     public String path() {
         return path;
     }

@@ -20,14 +20,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The required fields that one document has yet to set. Jackson sets some without a context, so they belong to the
- * thread that decodes.
+ * Tracks the required fields that the JSON document being decoded has not set yet. The instance is thread-local,
+ * because Jackson calls some setters without a {@link DeserializationContext} that could hold it.
  */
 @SuppressWarnings("serial") // Jackson's classes are serializable, but these are never serialized
 final class UnsetFields implements AutoCloseable {
     private static final ThreadLocal<UnsetFields> CURRENT = new ThreadLocal<>();
 
-    /** The document whose decoding has led to this one's; null if there is none. */
+    /** The tracker of an enclosing decode on this thread, which {@link #close} restores; null if there is none. */
     private final @Nullable UnsetFields outer = CURRENT.get();
 
     private final IdentityHashMap<Object, Map<String, Pending>> byObject = new IdentityHashMap<>(2);

@@ -124,7 +124,6 @@ final class ValueComparison {
                 || OWN_FORMS.stream().anyMatch(annotation -> property.getAnnotation(annotation) != null);
     }
 
-    /** One comparison. */
     private final class Walk {
         /** The objects that are being compared. With Jackson's object ids, a value may have cycles. */
         private final Set<Object> open = Collections.newSetFromMap(new IdentityHashMap<>(4));
