@@ -29,7 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Real threads that ignore their interrupt, in each kind of handler. */
+/**
+ * Checks that a member abandons a handler that ignores its interrupt, and keeps serving other calls. The tests block
+ * real threads in command, query and deadline handlers.
+ */
 @Tag("extended")
 @Tag("real-clock")
 final class AbandonedRunsTest {
@@ -157,7 +160,7 @@ final class AbandonedRunsTest {
     @Test
     void blockedCommandOnAHostGivesItsPoolAnotherThread() throws InterruptedException {
         HostOptions oneThread = HostOptions.defaults().blockingGroups(name -> true, 1);
-        try (Host host = Raft.options().dataDir(dir).host("127.0.0.1:0", name -> options(false, TIMEOUT), oneThread)) {
+        try (Host host = Raft.options().dataDir(dir).host("127.0.0.1:0", name -> options(/* isRocksDb= */ false, TIMEOUT), oneThread)) {
             assertCommandIsAbandoned(host.start("notes"));
         }
     }
@@ -165,7 +168,7 @@ final class AbandonedRunsTest {
     @Test
     void blockingGroupsDoNotShareThreadsWithOtherTransactionalGroups() {
         HostOptions oneThread = HostOptions.defaults().blockingGroups(name -> name.equals("slow"), 1);
-        RaftOptions options = options(false, RealClock.TIMEOUT);
+        RaftOptions options = options(/* isRocksDb= */ false, RealClock.TIMEOUT);
         try (Host host = Raft.options().dataDir(dir).host("127.0.0.1:0", name -> options, oneThread)) {
             release();
             for (String group : List.of("slow", "quick")) {
@@ -182,7 +185,7 @@ final class AbandonedRunsTest {
 
     @Test
     void spinningCommandIsRejectedWhileOthersRun() {
-        try (Member member = start(false, TIMEOUT)) {
+        try (Member member = start(/* isRocksDb= */ false, TIMEOUT)) {
             ServiceClient notes = SERVICE.of(member);
 
             assertThatThrownBy(() -> notes.submit(new Spin())).isInstanceOf(HandlerFailedException.class);
@@ -254,7 +257,7 @@ final class AbandonedRunsTest {
     @Test
     @Tag("slow")
     void closeReturnsWhileACommandAndAQueryAreWithinTheirTimeouts() throws InterruptedException {
-        Member member = start(true, Duration.ofHours(1));
+        Member member = start(/* isRocksDb= */ true, Duration.ofHours(1));
         ServiceClient notes = SERVICE.of(member);
         notes.submit(new Put("a"));
         CompletableFuture<?> query = notes.readAsync(new Stall());
@@ -265,7 +268,7 @@ final class AbandonedRunsTest {
         member.close();
 
         assertThat(List.of(query, command)).allMatch(CompletableFuture::isCompletedExceptionally);
-        try (Member restarted = start(true, TIMEOUT)) {
+        try (Member restarted = start(/* isRocksDb= */ true, TIMEOUT)) {
             assertLateUseFails(thread);
             assertThat(SERVICE.of(restarted).read(new Keys())).containsExactly("a");
         }

@@ -27,7 +27,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs scheduled commands and outboxes in virtual time. */
+/**
+ * Checks the {@link Agenda}, which holds scheduled commands and outbox messages, in virtual time. A note is stored as
+ * its text and the time at which it ran: "b@200" ran at 200 ms. A note or a delivery throws while its text is in {@code
+ * failing}.
+ */
 final class AgendaTest {
     record Note(String text) implements Command<Void> {}
 
@@ -60,6 +64,7 @@ final class AgendaTest {
         start(handlers());
     }
 
+    /** Starts a leader with these handlers in a new term, on the same tables. */
     private void start(Handlers<Transaction, ReadTransaction> handlers) {
         leader.term++;
         office = new DrivenService(handlers, tables, leader);
@@ -70,7 +75,7 @@ final class AgendaTest {
         return SERVICE.transactional(TABLES)
                 .onVoidCommand(Note.class, (tx, note) -> {
                     tx.put(NOTES, tx.scan(NOTES).count(), note.text + "@" + leader.dateMs);
-                    check(note.text);
+                    throwIfFailing(note.text);
                 })
                 .onVoidCommand(
                         Later.class,
@@ -85,11 +90,11 @@ final class AgendaTest {
                 .onOutbox(MAILS, (id, text) -> {
                     attempts.add(text);
                     ids.computeIfAbsent(text, first -> new HashSet<>()).add(id);
-                    check(text);
+                    throwIfFailing(text);
                 });
     }
 
-    private void check(String text) throws IOException {
+    private void throwIfFailing(String text) throws IOException {
         if (failing.contains(text)) {
             throw new IOException("It is down.");
         }
@@ -187,7 +192,7 @@ final class AgendaTest {
                         (tx, later) -> tx.schedule(later.id, Instant.ofEpochMilli(later.atMs), new Note(later.text)))
                 .onVoidCommand(Note.class, (tx, note) -> {
                     attempts.add(note.text);
-                    check(note.text);
+                    throwIfFailing(note.text);
                 }));
         failing.addAll(List.of("second", "first"));
         office.batch(new Later("second", 100, "second"));
@@ -215,7 +220,8 @@ final class AgendaTest {
 
         office.pass(Duration.ofMillis(3_500));
 
-        assertThat(attempts).hasSize(503).endsWith("tick", "tick", "tick");
+        int timersAndTicks = 500 + 3;
+        assertThat(attempts).hasSize(timersAndTicks).endsWith("tick", "tick", "tick");
     }
 
     @Test
@@ -326,7 +332,7 @@ final class AgendaTest {
 
     @Test
     void listingHasTheCommandsByTimeAndThenTheMessages() throws Exception {
-        office.batch(new Later("a", 5_000, "a"), new Later("b", 4_000, "b"), new Send("m", false));
+        office.batch(new Later("a", 5_000, "a"), new Later("b", 4_000, "b"), new Send("m", /* fails= */ false));
 
         AgendaListing.Page first = tables.read(tx -> new AgendaListing(tables.store.agendaOf(tx)).page("", 2));
         AgendaListing.Page last = tables.read(tx -> new AgendaListing(tables.store.agendaOf(tx)).page(first.next(), 2));
@@ -338,8 +344,8 @@ final class AgendaTest {
 
     @Test
     void onlyCommittedMessagesAreDeliveredInOrder() {
-        office.evaluate(new Send("discarded", false));
-        office.batch(new Send("a", false), new Send("undone", true), new Send("b", false));
+        office.evaluate(new Send("discarded", /* fails= */ false));
+        office.batch(new Send("a", /* fails= */ false), new Send("undone", /* fails= */ true), new Send("b", /* fails= */ false));
         assertThat(attempts).isEmpty();
 
         office.pass(Duration.ofMinutes(5));
@@ -351,9 +357,9 @@ final class AgendaTest {
     @Test
     void failingMessageIsRetriedUnderOneIdWhileLaterOnesPass() {
         failing.add("bad");
-        office.batch(new Send("bad", false), new Send("a", false));
+        office.batch(new Send("bad", /* fails= */ false), new Send("a", /* fails= */ false));
         office.pass(Duration.ofSeconds(10));
-        office.batch(new Send("b", false));
+        office.batch(new Send("b", /* fails= */ false));
         office.pass(Duration.ofMillis(100));
         assertThat(attempts).containsExactly("bad", "a", "bad", "bad", "bad", "b");
         assertThat(leader.failures).containsExactly(Failure.Kind.OUTBOX);
@@ -368,10 +374,10 @@ final class AgendaTest {
 
     @Test
     void messageWhoseRemovalIsLostIsDeliveredAgainUnderItsId() {
-        office.batch(new Send("a", false));
+        office.batch(new Send("a", /* fails= */ false));
         office.batch();
         office.evaluate();
-        office.batch(new Send("b", false));
+        office.batch(new Send("b", /* fails= */ false));
         office.pass(Duration.ofMinutes(1));
 
         assertThat(attempts).containsExactly("a", "a", "b");
@@ -381,7 +387,7 @@ final class AgendaTest {
     @Test
     void fullOutboxFailsOnlyTheCommandsThatSend() {
         failing.add("m");
-        Command<?>[] six = Stream.generate(() -> new Send("m", false)).limit(6).toArray(Command<?>[]::new);
+        Command<?>[] six = Stream.generate(() -> new Send("m", /* fails= */ false)).limit(6).toArray(Command<?>[]::new);
 
         assertThat(office.batch(six)).singleElement().asString().contains("outbox 'mails' is full");
         assertThat(office.batch(new Note("n"))).isEmpty();
@@ -398,7 +404,7 @@ final class AgendaTest {
                 .asString()
                 .contains("1 to 256 printable characters");
         start(SERVICE.transactional(TABLES).onVoidCommand(Send.class, (tx, send) -> tx.send(MAILS, "a")));
-        assertThat(office.batch(new Send("a", false)))
+        assertThat(office.batch(new Send("a", /* fails= */ false)))
                 .singleElement()
                 .asString()
                 .contains("Handlers.onOutbox()");
@@ -422,7 +428,7 @@ final class AgendaTest {
         startWithBills(Bill.class, new Bill(500), (id, bill) -> {
             throw new IOException("It is down.");
         });
-        office.batch(new Send("", false));
+        office.batch(new Send("", /* fails= */ false));
 
         startWithBills(RenamedBill.class, new RenamedBill(0), (id, bill) -> attempts.add("unannotated " + bill.amount));
         office.pass(Duration.ofSeconds(5));
@@ -441,7 +447,7 @@ final class AgendaTest {
             Thread.currentThread().interrupt();
         });
 
-        office.batch(new Send("", false), new Send("", false));
+        office.batch(new Send("", /* fails= */ false), new Send("", /* fails= */ false));
         office.pass(Duration.ofSeconds(1));
 
         assertThat(attempts).containsExactly("interrupted: false", "interrupted: false");
@@ -452,12 +458,12 @@ final class AgendaTest {
         Outbox<String> other = Outbox.of("other", String.class);
         start(SERVICE.transactional(TABLES)
                 .onVoidCommand(Send.class, (tx, send) -> tx.send(send.fails ? MAILS : other, send.text))
-                .onOutbox(MAILS, (id, text) -> check(text))
-                .onOutbox(other, (id, text) -> check(text)));
+                .onOutbox(MAILS, (id, text) -> throwIfFailing(text))
+                .onOutbox(other, (id, text) -> throwIfFailing(text)));
         failing.addAll(List.of("always", "once"));
-        office.batch(new Send("always", true));
+        office.batch(new Send("always", /* fails= */ true));
         office.pass(Duration.ofSeconds(40));
-        office.batch(new Send("once", false));
+        office.batch(new Send("once", /* fails= */ false));
         office.pass(Duration.ofMillis(500));
 
         failing.remove("once");
@@ -472,7 +478,7 @@ final class AgendaTest {
                 .onVoidCommand(Later.class, (tx, later) -> tx.schedule(later.id, Instant.EPOCH, new Note(later.text)))
                 .onVoidCommand(Note.class, (tx, note) -> {
                     attempts.add(note.text);
-                    check(note.text);
+                    throwIfFailing(note.text);
                 })
                 .onVoidCommand(Cancel.class, (tx, slow) -> {
                     leader.dateMs += 200;

@@ -31,7 +31,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A later release receives the scheduled commands, messages and requests of one whose fields differ. */
+/**
+ * Checks that a release never invents or drops a field's value when it reads a scheduled command, a message or a
+ * request that an earlier release wrote with different fields.
+ */
 @SuppressWarnings("unchecked") // each release has its own class of the command
 final class ChangedFieldsTest {
     record Start() implements Command<Void> {}
@@ -66,6 +69,10 @@ final class ChangedFieldsTest {
     static final class Most {
         Optional<Integer> most = Optional.empty();
     }
+
+    // Protocol levels. Only from level 7 is a logged command rejected if it lacks a primitive field.
+    private static final int LENIENT_LEVEL = 6;
+    private static final int STRICT_LEVEL = 7;
 
     private static final Tables TABLES = Tables.onHeap();
 
@@ -163,8 +170,8 @@ final class ChangedFieldsTest {
         byte[] request = new CommandCodec(serviceWith(first.getClass()).definition()).encode(first);
         CommandCodec codec = new CommandCodec(serviceWith(later).definition());
 
-        assertThatThrownBy(() -> codec.checkNew(request, 6)).hasMessageContaining(reason);
-        assertThatThrownBy(() -> codec.decode(ByteBuffer.wrap(request), 7)).hasMessageContaining(reason);
+        assertThatThrownBy(() -> codec.checkNew(request, LENIENT_LEVEL)).hasMessageContaining(reason);
+        assertThatThrownBy(() -> codec.decode(ByteBuffer.wrap(request), STRICT_LEVEL)).hasMessageContaining(reason);
     }
 
     @Test
@@ -173,7 +180,7 @@ final class ChangedFieldsTest {
                 .encode(new OptionalLimit(Optional.empty()));
 
         Command<?> replayed =
-                new CommandCodec(serviceWith(PrimitiveLimit.class).definition()).decode(ByteBuffer.wrap(logged), 6);
+                new CommandCodec(serviceWith(PrimitiveLimit.class).definition()).decode(ByteBuffer.wrap(logged), LENIENT_LEVEL);
 
         assertThat(replayed).isEqualTo(new PrimitiveLimit(0));
     }
@@ -220,7 +227,7 @@ final class ChangedFieldsTest {
         for (ObjectMapper mapper : List.of(JsonType.newMapper(), new ObjectMapper())) {
             RequestJson json = new RequestJson(request.getClass(), mapper);
 
-            assertThat(json.decode(json.encode(request), 7))
+            assertThat(json.decode(json.encode(request), STRICT_LEVEL))
                     .usingRecursiveComparison()
                     .isEqualTo(request);
         }
@@ -234,7 +241,7 @@ final class ChangedFieldsTest {
     void addedFieldMayStateItsDefault() {
         RequestJson json = new RequestJson(WithDefault.class, JsonType.newMapper());
 
-        assertThat(json.decode("{}".getBytes(UTF_8), 7)).hasFieldOrPropertyWithValue("limit", 0);
+        assertThat(json.decode("{}".getBytes(UTF_8), STRICT_LEVEL)).hasFieldOrPropertyWithValue("limit", 0);
     }
 
     record Choice(String name) {}

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A release of an {@code onHeap} service raises a fee from 10 to 25 without a version. The files are real. */
+/**
+ * Checks that a changed handler cannot silently alter past results when the log is replayed. A new release of an {@code
+ * onHeap} service raises a fee from 10 to 25 without declaring a new version. The files are real.
+ */
 @Tag("extended")
 @Tag("real-clock")
 final class ChangedHandlerTest {
@@ -82,7 +85,7 @@ final class ChangedHandlerTest {
     }
 
     private static void assertOldBalance(ServiceClient account) {
-        assertThat(account.read(new Balance())).isEqualTo(890);
+        assertThat(account.read(new Balance())).isEqualTo(1_000 - 100 - OLD_FEE);
     }
 
     @ParameterizedTest

@@ -21,9 +21,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Overdue deadlines share batches, and share the leader's time with commands. Handlers take virtual time. */
+/**
+ * Checks that overdue deadlines run together in batches, and that {@link DeadlineShare} divides the leader's time
+ * between them and commands. Handlers take virtual time.
+ */
 final class DeadlineShareTest {
     private static final int ROWS = 3_000;
+    private static final int RUNS_PER_BATCH = 1_024;
     private static final Table<Due, Boolean> DUE = Table.of("due", Due.class, Boolean.class);
     private static final Table<String, Long> COUNTS = Table.of("counts", String.class, Long.class);
     private static final Tables TABLES = Tables.onHeap(DUE, COUNTS);
@@ -60,7 +64,7 @@ final class DeadlineShareTest {
         });
     }
 
-    private TransactionalMachine<?, ?> withRows(long micros) {
+    private TransactionalMachine<?, ?> withDeadlinesTakingMicros(long micros) {
         return machineOf(handlers().onDue(DUE, (tx, row) -> {
             leader.nanos += TimeUnit.MICROSECONDS.toNanos(micros);
             deadlineNanos += TimeUnit.MICROSECONDS.toNanos(micros);
@@ -69,7 +73,7 @@ final class DeadlineShareTest {
     }
 
     private TransactionalMachine<?, ?> machineOf(Handlers<Transaction, ReadTransaction> handlers) {
-        return new TransactionalMachine<>(handlers.set(), tables.store, 0, Long.MAX_VALUE);
+        return new TransactionalMachine<>(handlers.set(), tables.store, /* declaredVersion= */ 0, /* timeoutNanos= */ Long.MAX_VALUE);
     }
 
     /** Evaluates and applies a batch, and returns when the next one is due. */
@@ -90,7 +94,7 @@ final class DeadlineShareTest {
     private List<Integer> sizesOfBatchesDueNow(TransactionalMachine<?, ?> machine) {
         List<Integer> sizes = new ArrayList<>();
         for (long dueMs = 0; dueMs == 0 && sizes.size() < 100; ) {
-            dueMs = runBatch(machine, 0, 0);
+            dueMs = runBatch(machine, /* commands= */ 0, /* micros= */ 0);
             sizes.add((int) leader.effects.stream()
                     .filter(effect ->
                             EffectChain.decode(ByteBuffer.wrap(effect)).name().equals(Effect.DEADLINE))
@@ -114,7 +118,7 @@ final class DeadlineShareTest {
 
     @Test
     void rowsThatAreDueTogetherShareBatches() {
-        assertThat(sizesOfBatchesDueNow(withRows(1))).containsExactly(1_024, 1_024, 952);
+        assertThat(sizesOfBatchesDueNow(withDeadlinesTakingMicros(1))).containsExactly(RUNS_PER_BATCH, RUNS_PER_BATCH, ROWS - 2 * RUNS_PER_BATCH);
         assertThat(handled).isEqualTo(ROWS);
     }
 
@@ -126,7 +130,7 @@ final class DeadlineShareTest {
                         (tx, context) -> tx.remove(
                                 DUE, tx.scan(DUE).first().orElseThrow().getKey())));
 
-        assertThat(sizesOfBatchesDueNow(machine)).containsExactly(1_024, 1_024, 952);
+        assertThat(sizesOfBatchesDueNow(machine)).containsExactly(RUNS_PER_BATCH, RUNS_PER_BATCH, ROWS - 2 * RUNS_PER_BATCH);
     }
 
     @Test
@@ -135,18 +139,17 @@ final class DeadlineShareTest {
                 .onDeadline(tx -> 0L, (tx, context) -> tx.update(COUNTS, "runs", 0L, runs -> runs + 1)));
 
         int runsBeforeSlowdown = 50_000;
-        int runsPerBatch = 1_024;
         long slowIntervalMs = 20;
 
-        assertThat(sizesOfBatchesDueNow(machine)).hasSize(Math.ceilDiv(runsBeforeSlowdown, runsPerBatch));
-        assertThat(runBatch(machine, 0, 0)).isEqualTo(slowIntervalMs);
+        assertThat(sizesOfBatchesDueNow(machine)).hasSize(Math.ceilDiv(runsBeforeSlowdown, RUNS_PER_BATCH));
+        assertThat(runBatch(machine, /* commands= */ 0, /* micros= */ 0)).isEqualTo(slowIntervalMs);
         assertThat(leader.effects).hasSize(1);
     }
 
     @ParameterizedTest
     @CsvSource({"100000, 100, 500", "1000, 200000, 1", "5000, 5000, 10"})
     void deadlinesAndCommandsEachGetHalfOfTheTime(long deadlineMicros, long commandMicros, int commandsPerBatch) {
-        var machine = withRows(deadlineMicros);
+        var machine = withDeadlinesTakingMicros(deadlineMicros);
 
         for (int batch = 0; batch < 12; batch++) {
             runBatch(machine, commandsPerBatch, commandMicros);
@@ -157,27 +160,27 @@ final class DeadlineShareTest {
 
     @Test
     void commandIsNotRunIfItsCallerLeavesDuringTheDeadlinesTurn() {
-        var machine = withRows(100_000);
+        var machine = withDeadlinesTakingMicros(100_000);
         leader.callerLeavesAtNanos = TimeUnit.MILLISECONDS.toNanos(350);
 
-        assertThatThrownBy(() -> runBatch(machine, 2, 200_000)).isInstanceOf(NotDoneException.class);
+        assertThatThrownBy(() -> runBatch(machine, /* commands= */ 2, /* micros= */ 200_000)).isInstanceOf(NotDoneException.class);
 
         assertThat(commandNanos).isEqualTo(TimeUnit.MILLISECONDS.toNanos(200));
     }
 
     @Test
     void slowDeadlinesWaitForALoneCallerOnlyWhileItKeepsCalling() {
-        var machine = withRows(100_000);
-        runBatch(machine, 0, 0);
+        var machine = withDeadlinesTakingMicros(100_000);
+        runBatch(machine, /* commands= */ 0, /* micros= */ 0);
 
         for (int call = 0; call < 50; call++) {
-            assertThat(runBatch(machine, 1, 100))
+            assertThat(runBatch(machine, /* commands= */ 1, /* micros= */ 100))
                     .as("the next batch without a command")
                     .isPositive();
         }
 
         assertThat(handled).isEqualTo(1);
-        runBatch(machine, 0, 0);
+        runBatch(machine, /* commands= */ 0, /* micros= */ 0);
         assertThat(handled).isEqualTo(2);
     }
 

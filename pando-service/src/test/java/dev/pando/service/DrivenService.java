@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs a service's state machine as its leader would, without a member. Deliveries run within the batch. */
+/**
+ * Drives a service's state machine as its leader would, without a member or a log. A batch <i>evaluates</i> commands,
+ * which runs their handlers, and then applies the resulting {@link Effect}s. Outbox deliveries run within the batch.
+ */
 final class DrivenService {
     final TestLeader leader;
 
@@ -26,7 +29,7 @@ final class DrivenService {
         this.leader = leader;
         this.service = handlers.service();
         this.tables = tables;
-        this.machine = new TransactionalMachine<>(handlers.set(), tables.store, 0, Long.MAX_VALUE);
+        this.machine = new TransactionalMachine<>(handlers.set(), tables.store, /* declaredVersion= */ 0, /* timeoutNanos= */ Long.MAX_VALUE);
     }
 
     /** Evaluates and applies a batch, and returns the failures of its commands. */
@@ -71,7 +74,7 @@ final class DrivenService {
         return machine.findStrandedWork();
     }
 
-    /** Advances both clocks, and runs each batch that becomes due. */
+    /** Advances the replicated time and the date, and runs each batch that becomes due. */
     void pass(Duration time) {
         long endMs = leader.timeMs + time.toMillis();
         while (dueMs <= endMs) {

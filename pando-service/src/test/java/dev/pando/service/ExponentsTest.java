@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The JSON in this class has single quotes in place of double ones. */
+/**
+ * Checks that {@link Exponents} rejects a request with a number such as 1e99999999, on which arithmetic would take too
+ * long. The JSON in this class has single quotes in place of double ones.
+ */
 final class ExponentsTest {
     private static final BigDecimal ABSURD = new BigDecimal("1e99999999");
     private static final RequestJson ANY = new RequestJson(Any.class, JsonType.newMapper());
@@ -39,7 +42,7 @@ final class ExponentsTest {
             @Nullable List<BigDecimal> list,
             @Nullable String text) {}
 
-    /** Its constructor would not return in time for an absurd amount. */
+    /** Stands for a record whose constructor computes with its amount, and so must never receive an absurd one. */
     record Rounded(BigDecimal amount) {
         Rounded {
             assertThat(amount).isNotEqualTo(ABSURD);

@@ -49,7 +49,7 @@ final class GeneratedTypes {
     private final StringBuilder declarations = new StringBuilder();
     private int classCount;
 
-    /** What a path may do with a value. */
+    /** Why a sample may fail to arrive unchanged when it is stored or sent. */
     enum Trait {
         /** JSON cannot hold it, so a call may fail. */
         LOSSY,
@@ -73,7 +73,11 @@ final class GeneratedTypes {
             return traits.contains(trait);
         }
 
-        /** @param further the mistakes of the outer type itself */
+        /**
+         * Wraps this sample in an outer type.
+         *
+         * @param further invalid JSON for the outer type itself
+         */
         Sample within(String outerType, String outerValue, UnaryOperator<String> outerJson, String... further) {
             List<String> all = Stream.concat(mistakes.stream().map(outerJson), Stream.of(further))
                     .toList();
@@ -215,7 +219,7 @@ final class GeneratedTypes {
                 Sample.of("Card", "card()", "{`owner`:`ann`}", "{}").with(Trait.CHANGED),
                 Sample.of("CardBean", "cardBean()", "{`limit`:null}").with(Trait.CHANGED));
         List<Sample> weighted = new ArrayList<>(leaves);
-        weighted.addAll(leaves.subList(leaves.size() - 2, leaves.size()));
+        weighted.addAll(leaves.stream().filter(leaf -> leaf.is(Trait.CHANGED)).toList()); // twice as likely
         return weighted.get(random.nextInt(weighted.size()));
     }
 }

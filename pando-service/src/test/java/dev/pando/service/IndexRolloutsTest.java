@@ -34,11 +34,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs members whose releases declare different indexes of one table. */
+/**
+ * Checks lookups during a rolling upgrade, in which the members' releases declare different indexes of one table. The
+ * leader's release decides which index entries are stored, but each member must find rows by its own index function. A
+ * <i>bystander</i> is a member that declares no index, and so shows the entries as they are stored.
+ */
 @Tag("slow")
 final class IndexRolloutsTest {
     record User(String email) {}
 
+    /** Runs the element of {@code actions} with this number in a transaction. */
     record Act(int number) implements Command<Void> {}
 
     enum Store {
@@ -77,6 +82,7 @@ final class IndexRolloutsTest {
         members.forEach(member -> member.tables.close());
     }
 
+    /** Adds a member whose release declares these indexes. */
     private Member add(Index<?, ?>... indexes) throws Exception {
         return add((store == Store.HEAP ? Tables.onHeap(USERS) : Tables.inRocksDb(USERS)).indexes(indexes));
     }
@@ -100,6 +106,7 @@ final class IndexRolloutsTest {
                 leader);
     }
 
+    /** Gives the leader enough virtual time to finish building or removing indexes. */
     private void settle() {
         service.batch();
         service.pass(Duration.ofMinutes(3));
@@ -443,6 +450,7 @@ final class IndexRolloutsTest {
     private static final Table<Long, LaterAccount> LATER = Table.of("accounts", Long.class, LaterAccount.class);
     private static final Index<Long, Account> OF_ACCOUNTS = ACCOUNTS.index("by-email", String.class, Account::email);
 
+    /** Returns a member that cannot decode row 2, which a later release has given an unknown enum constant. */
     private Member oldMemberBesideAnUndecodableRow(Index<?, ?>... laterIndexes) throws Exception {
         Member old = add(Tables.onHeap(ACCOUNTS).indexes(OF_ACCOUNTS));
         elect(old);

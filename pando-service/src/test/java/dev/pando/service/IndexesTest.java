@@ -33,12 +33,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares indexes with full scans. An entry of the log holds only a few rows here, so that a build takes many chunks. */
+/**
+ * Compares indexes with full scans. A log entry holds only a few rows here, so building an index takes many entries.
+ */
 final class IndexesTest {
     record Booking(String guest, int room, Optional<String> code) {}
 
     record Place(int room, String guest) {}
 
+    /** Runs the element of {@code actions} with this number in a transaction. */
     record Act(int number) implements Command<Void> {}
 
     private static final Table<Long, Booking> BOOKINGS = Table.of("bookings", Long.class, Booking.class);
@@ -118,7 +121,7 @@ final class IndexesTest {
                     wrong.add(index.toString());
                 }
             });
-            start(seed % 4 > 0, declared);
+            start(/* isOnHeap= */ seed % 4 > 0, declared);
             for (int left = random.nextInt(25); left > 0; left--) {
                 Command<?>[] commands = Stream.generate(() -> randomAct(random, compare))
                         .limit(random.nextInt(4))
@@ -159,7 +162,7 @@ final class IndexesTest {
 
     @Test
     void boundsApplyToTheIndexKeyAndAPrefixMatchesWholeTexts() throws Exception {
-        start(true, List.of(BY_GUEST, BY_PLACE));
+        start(/* isOnHeap= */ true, List.of(BY_GUEST, BY_PLACE));
         hotel.batch(put(1, "anna", 2, null), put(2, "ann", 2, null), put(3, "ann", 1, null), put(4, "bo", 3, null));
 
         assertThat(keys(tx -> tx.scan(BY_GUEST).prefix("ann"))).containsExactly(2L, 3L);
@@ -171,7 +174,7 @@ final class IndexesTest {
 
     @Test
     void uniqueIndexRejectsADuplicateAndIgnoresRowsWithoutAKey() throws Exception {
-        start(true, List.of(BY_CODE));
+        start(/* isOnHeap= */ true, List.of(BY_CODE));
 
         List<String> failures = hotel.batch(
                 put(1, "a", 1, "x"),
@@ -188,9 +191,9 @@ final class IndexesTest {
 
     @Test
     void duplicatesStopTheBuildOfAUniqueIndexButOfNoOther() throws Exception {
-        start(true, List.of());
+        start(/* isOnHeap= */ true, List.of());
         hotel.batch(put(1, "a", 1, "x"), put(2, "a", 1, "x"));
-        start(true, List.of(BY_CODE, BY_GUEST));
+        start(/* isOnHeap= */ true, List.of(BY_CODE, BY_GUEST));
         hotel.pass(Duration.ofSeconds(10));
         assertThat(leader.logged).last().asString().contains("The rows 1 and 2");
         assertThat(storedEntries("by-guest")).isEqualTo(2);
@@ -202,7 +205,9 @@ final class IndexesTest {
         assertThat(storedEntries("by-code")).isEqualTo(2);
     }
 
-    /** Counts on a member that lacks the index, because the others see it with their corrections. */
+    /**
+     * Counts an index's stored entries on a member that lacks the index. Others would see them with local corrections.
+     */
     private long storedEntries(String index) throws Exception {
         Path checkpoint = Files.createTempDirectory(dir, "store");
         tables.store.checkpoint(checkpoint).call();
@@ -224,10 +229,10 @@ final class IndexesTest {
 
     @Test
     void indexIsStoredOnlyFromLevel6AndIsRemovedWithItsDeclaration() throws Exception {
-        start(true, List.of());
+        start(/* isOnHeap= */ true, List.of());
         tables.run(tx -> IntStream.range(0, 100)
                 .forEach(id -> tx.put(BOOKINGS, (long) id, new Booking("g" + id, 1, Optional.empty()))));
-        start(true, List.of(BY_GUEST));
+        start(/* isOnHeap= */ true, List.of(BY_GUEST));
         leader.protocolLevel = 5;
         hotel.pass(Duration.ofSeconds(5));
         assertThat(keys(tx -> tx.scan(BY_GUEST).prefix("g7"))).containsExactly(7L);
@@ -239,7 +244,7 @@ final class IndexesTest {
         assertThat(keys(tx -> tx.scan(BY_GUEST).prefix("g7"))).containsExactly(7L);
         assertThat(hotel.dueMs).isEqualTo(StateMachine.NO_DEADLINE);
 
-        start(true, List.of());
+        start(/* isOnHeap= */ true, List.of());
         hotel.pass(Duration.ofMinutes(1));
         assertThat(storedEntries("by-guest")).isZero();
         assertThat(hotel.dueMs).isEqualTo(StateMachine.NO_DEADLINE);
@@ -248,7 +253,7 @@ final class IndexesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void pagesSkipAndRepeatNoRowWhenOthersChange(boolean isDescending) throws Exception {
-        start(true, List.of(BY_GUEST));
+        start(/* isOnHeap= */ true, List.of(BY_GUEST));
         hotel.batch(
                 put(1, "a", 1, null),
                 put(2, "a", 1, null),
@@ -271,11 +276,11 @@ final class IndexesTest {
 
     @Test
     void rowThatCannotBeIndexedBlocksNoOtherAndItsCorrectionIsChecked() throws Exception {
-        start(true, List.of());
+        start(/* isOnHeap= */ true, List.of());
         hotel.batch(put(1, "a", 1, null), put(2, "b", 1, "taken"));
         Index<Long, Booking> strict = BOOKINGS.index("strict", String.class, b -> b.code.orElseThrow())
                 .unique();
-        start(true, List.of(strict));
+        start(/* isOnHeap= */ true, List.of(strict));
 
         assertThat(hotel.batch(put(3, "c", 1, "free"))).isEmpty();
         assertThat(hotel.batch(put(1, "a", 1, "taken")))
@@ -292,11 +297,11 @@ final class IndexesTest {
 
     @Test
     void rowsOnWhichAChangedFunctionThrowsCanBeRemovedAndLeaveNoEntry() throws Exception {
-        start(true, List.of(BOOKINGS.index("fragile", String.class, Booking::guest)));
+        start(/* isOnHeap= */ true, List.of(BOOKINGS.index("fragile", String.class, Booking::guest)));
         hotel.batch(put(1, "a", 1, null), put(2, "b", 1, null), put(3, "c", 1, "x"));
         hotel.pass(Duration.ofMinutes(1));
         Index<Long, Booking> index = BOOKINGS.index("fragile", String.class, b -> b.code.orElseThrow());
-        start(true, List.of(index));
+        start(/* isOnHeap= */ true, List.of(index));
 
         tables.run(tx -> {
             tx.remove(BOOKINGS, 1L);
@@ -328,7 +333,7 @@ final class IndexesTest {
 
     @Test
     void scanWithALimitHasNoPages() throws Exception {
-        start(true, List.of());
+        start(/* isOnHeap= */ true, List.of());
 
         assertThatThrownBy(() -> tables.read(tx -> tx.scan(BOOKINGS).limit(12).page(Optional.empty(), 5)))
                 .hasMessageContaining("has no pages");

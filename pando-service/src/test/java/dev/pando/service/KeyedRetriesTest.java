@@ -33,7 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Retries a keyed command on a member whose release cannot decode or admit it. */
+/**
+ * Checks that a retry with an idempotency key gets the first attempt's outcome, even from a member whose release can no
+ * longer decode or admit the command.
+ */
 @Tag("extended")
 @Tag("real-clock")
 final class KeyedRetriesTest {
@@ -121,7 +124,7 @@ final class KeyedRetriesTest {
 
     @Test
     void transactionalLeaderRespondsToARetryWithoutDecodingIt() {
-        payWithFirstRelease(true);
+        payWithFirstRelease(/* isTransactional= */ true);
         byte[] retry = FIRST.definition()
                 .type()
                 .commands()
@@ -132,7 +135,7 @@ final class KeyedRetriesTest {
                                 RENT));
         MachineType<byte[], byte[]> raw = new MachineType<>("bank", Codec.bytes(), Codec.bytes(), RemoteService.KIND);
 
-        try (Member member = options(true, BASE.command("other", Other.class), Other.class)
+        try (Member member = options(/* isTransactional= */ true, BASE.command("other", Other.class), Other.class)
                         .resume("127.0.0.1:0");
                 PandoClient client = PandoClient.connect(member.self().address())) {
             assertThat(client.machine(raw).submit(retry)).asString(UTF_8).contains("receipt");
@@ -157,8 +160,8 @@ final class KeyedRetriesTest {
 
     @Test
     void callerWithoutTheCommandsRoleDoesNotGetItsOutcome() {
-        payWithFirstRelease(true);
-        RaftOptions guarded = options(true, FIRST.requireRole(AccessRole.ADMIN, Pay.class), Pay.class)
+        payWithFirstRelease(/* isTransactional= */ true);
+        RaftOptions guarded = options(/* isTransactional= */ true, FIRST.requireRole(AccessRole.ADMIN, Pay.class), Pay.class)
                 .authorizer((principal, role, group, machine) -> role != AccessRole.ADMIN);
 
         try (Member member = guarded.resume("127.0.0.1:0");

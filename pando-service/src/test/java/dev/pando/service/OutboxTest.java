@@ -32,7 +32,7 @@ final class OutboxTest {
     private final TestLeader leader = new TestLeader();
     private final Set<Integer> failing = new HashSet<>();
 
-    /** Each attempt, as the message and the attempt's number. */
+    /** Each delivery attempt: "7#2" is the second attempt for message 7. */
     private final List<String> attempts = new ArrayList<>();
 
     private long nanosPerFailure;
@@ -68,10 +68,12 @@ final class OutboxTest {
                 leader);
     }
 
+    /** Sends the messages with these numbers, both inclusive, in one batch. */
     private void send(int from, int to) {
         office.batch(IntStream.rangeClosed(from, to).mapToObj(Send::new).toArray(Command<?>[]::new));
     }
 
+    /** Sends the messages 1 to {@code count}, lets each fail once, and forgets those attempts. */
     private void failAll(int count) {
         IntStream.rangeClosed(1, count).forEach(failing::add);
         send(1, count);
@@ -90,7 +92,7 @@ final class OutboxTest {
     }
 
     @Test
-    void newLeaderCountsOnAndLetsANewMessageOvertakeTheFailedOnes() {
+    void newLeaderContinuesTheAttemptNumbersAndLetsANewMessageOvertakeTheFailedOnes() {
         failAll(150);
         nanosPerFailure = Duration.ofMillis(50).toNanos();
 
@@ -177,7 +179,7 @@ final class OutboxTest {
     }
 
     @Test
-    void leaderThatReturnsCountsOnFromTheStoredFailures() throws Exception {
+    void reelectedLeaderAddsToTheStoredFailureCount() throws Exception {
         failing.add(1);
         send(1, 1);
         office.batch(); // the attempt fails, and the leadership ends before that is recorded

@@ -60,12 +60,12 @@ final class RandomExactnessTest {
     /** Schedules a command or sends a message. */
     record Start() implements Command<Void> {}
 
-    /** One path through the agenda. */
+    /** Returns a release's handlers that pass a value on as a scheduled command, or as an outbox's message. */
     private interface AgendaPath {
         Handlers<Transaction, ReadTransaction> handlersOf(String release) throws Exception;
     }
 
-    /** One generated type. */
+    /** One type of {@link GeneratedTypes}. A <i>role</i> names a class around it, such as "Row" or "Send". */
     private record Subject(Sample sample, int number, ClassLoader classes) {
         <T> Class<T> type(String release, String role) throws ClassNotFoundException {
             return (Class<T>) classes.loadClass(release + "$" + role + number);

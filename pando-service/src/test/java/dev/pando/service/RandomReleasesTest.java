@@ -117,7 +117,7 @@ final class RandomReleasesTest {
                 fields.remove(0);
                 annotation = random.nextBoolean() ? "@JsonIgnoreProperties(\"f0\")" : "";
             }
-            case 2 -> fields.set(0, new Field(0, "renamed", first.type, false, ""));
+            case 2 -> fields.set(0, new Field(0, "renamed", first.type, /* isOptional= */ false, ""));
             case 3 ->
                 fields.set(
                         0,
@@ -127,8 +127,8 @@ final class RandomReleasesTest {
                                 first.type,
                                 false,
                                 random.nextBoolean() ? "@JsonProperty(\"f0\")" : "@JsonAlias(\"f0\")"));
-            case 4 -> fields.set(0, new Field(0, "f0", first.type, true, ""));
-            default -> fields.set(0, new Field(0, "f0", anyType(random), false, ""));
+            case 4 -> fields.set(0, new Field(0, "f0", first.type, /* isOptional= */ true, ""));
+            default -> fields.set(0, new Field(0, "f0", anyType(random), /* isOptional= */ false, ""));
         }
         return new Type(fields, random.nextBoolean(), annotation);
     }

@@ -34,7 +34,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Rolls out and rolls back each change in the guide's table, and tries changes that the guide forbids. */
+/**
+ * Rolls out and rolls back each change that docs/guide/tables.md allows, and tries changes that it forbids. A release
+ * <i>objects</i> if it would misread the stored rows, which keeps its member from becoming ready.
+ */
 final class ReleaseChangesTest {
     @TempDir
     Path dir;
@@ -208,9 +211,11 @@ final class ReleaseChangesTest {
             "Change a key's components, or a field's type", List.of(List.of(ITEM, WITH_OTHER_TABLE)),
             "Remove a table", List.of(List.of(WITH_OTHER_TABLE, ITEM)));
 
-    /** These rows change no stored form. {@link TransactionalClusterTest} has the commands that only one release knows,
-     * and {@link IndexRolloutsTest} the indexes. */
-    private static final Set<String> OF_REQUESTS = Set.of(
+    /**
+     * The guide's rows that other tests cover: {@link TransactionalClusterTest} has the commands that only one release
+     * knows, and {@link IndexRolloutsTest} has the indexes.
+     */
+    private static final Set<String> TESTED_ELSEWHERE = Set.of(
             "Change a scheduled command or an outbox's message",
             "Add a command or a query",
             "Add a field to a command",
@@ -222,7 +227,7 @@ final class ReleaseChangesTest {
                 .takeWhile(line -> line.startsWith("|"))
                 .skip(2)
                 .map(line -> line.split("\\|", -1)[1].strip())
-                .filter(change -> !OF_REQUESTS.contains(change));
+                .filter(change -> !TESTED_ELSEWHERE.contains(change));
     }
 
     @ParameterizedTest
