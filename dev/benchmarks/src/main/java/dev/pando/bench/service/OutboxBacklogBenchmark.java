@@ -14,9 +14,9 @@ import java.util.UUID;
 import java.util.concurrent.Semaphore;
 
 /**
- * Compares the time in which three members deliver a backlog with that for new messages. Each message of the backlog has
- * failed once. Its time starts when the back-off ends. The argument is a scratch directory; the script {@code tables}
- * passes it.
+ * Compares how long three members take to deliver an outbox's backlog, and how long they take for new messages. Each
+ * message of the backlog has failed once, and the backlog is timed from the end of its back-off. The argument is a
+ * scratch directory; the script {@code tables} passes it.
  */
 public final class OutboxBacklogBenchmark {
     private static final int MESSAGES = 20_000;

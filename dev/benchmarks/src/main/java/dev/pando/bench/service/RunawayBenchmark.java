@@ -27,8 +27,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Submits a command with an endless loop every second to three member processes, beside a caller of another command.
- * The argument is a scratch directory; the script {@code transactions} passes it.
+ * Measures how a handler that loops forever affects the caller of another command. Three member processes receive the
+ * looping command every second. The argument is a scratch directory; the script {@code transactions} passes it.
  */
 public final class RunawayBenchmark {
     private static final int SECONDS = 60;

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The three {@link PaymentsProcess}es of one database. Not thread-safe. */
+/** Runs the three {@link PaymentsProcess}es that share one database in a benchmark. Not thread-safe. */
 final class Instances implements AutoCloseable {
     static final int COUNT = 3;
 
