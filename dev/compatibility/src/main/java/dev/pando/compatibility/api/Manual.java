@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The names in a release's user docs.
+ * The names that a release's user docs mention, which tell whether those docs showed a type to users.
  *
  * @param words the identifiers in the code blocks and the inline code
  */

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The working tree whose gate is running, which the script {@code run} names in a system property. */
+/** Gives the compatibility checks access to Pando's working tree, which the script {@code run} names. */
 public final class Repository {
     private Repository() {}
 

@@ -16,8 +16,8 @@ import java.util.List;
 /**
  * The data that a release has written for {@link StoredDataCheck}, which is committed in {@code archives/}.
  *
- * <p>Each scenario has a lone member, because only that can resume at any address. Its leases, sessions and request
- * keys never expire in the archive, because replicated time stops while a cluster has no leader.
+ * <p>Each scenario has one member, because only a lone member can resume at any address. Its leases, sessions and
+ * request keys never expire in the archive, because replicated time stops while a cluster has no leader.
  */
 public record Archive(Build release) {
     /**

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Has a member and a client of the newest release that is too old connect to a member of the current build. Each must
- * fail with the remedy, which names the release to upgrade through, and the cluster must stay as it is.
+ * Connects a member and a client of the newest unsupported release to a member of the current build. Each must fail
+ * with an error that names the release to upgrade through, and the cluster must keep its single member.
  */
 public final class OldPeersCheck implements Check {
     private static final String TOO_OLD = "0.6";
@@ -37,7 +37,7 @@ public final class OldPeersCheck implements Check {
         List<String> problems = new ArrayList<>();
         for (Child peer : List.of(joiner, client)) {
             String error = peer.awaitFailure();
-            // An address such as 127.0.0.7 is no remedy.
+            // The space keeps an address such as 127.0.0.7 from matching.
             if (!error.contains(" " + REMEDY)) {
                 problems.add(peer.describe("failed without naming release " + REMEDY));
             }

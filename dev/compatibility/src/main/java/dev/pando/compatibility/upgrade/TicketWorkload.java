@@ -17,7 +17,7 @@ final class TicketWorkload {
     private final ServiceMembers members;
     private final List<Caller> clients;
 
-    /** The first outcomes of each round. */
+    /** The original outcomes of each <i>round</i>, a numbered series of commands that {@code TicketCaller} submits. */
     private final List<List<String>> rounds = new ArrayList<>();
 
     /** How many rounds were repeated after a change of the leader. */
