@@ -69,6 +69,7 @@ abstract class JavaSnippetsContract {
         loader.close();
     }
 
+    /** Returns the class names of the snippets that are statements to run, and not declarations of types. */
     Stream<String> statements() {
         return snippets.stream()
                 .filter(each -> !each.isType())
