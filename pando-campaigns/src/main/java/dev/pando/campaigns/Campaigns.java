@@ -13,7 +13,7 @@ import dev.pando.testkit.workload.Application;
 import dev.pando.testkit.workload.ApplicationLoad;
 import dev.pando.testkit.workload.Load;
 
-/** Runs a seed in any of the simulator's modes. {@link Simulation} lacks those with groups or an operator. */
+/** Runs a seed in any simulator mode, including those that {@link Simulation} lacks: groups and an operator. */
 public final class Campaigns {
     private Campaigns() {}
 

@@ -20,6 +20,7 @@ final class HostFileSeedsTest {
             .groups(1)
             .standalone(true);
 
+    /** Not every seed opens a state machine from a checkpoint, so the test tries seeds until one does. */
     private static final int MAX_SEEDS = 40;
 
     @Test

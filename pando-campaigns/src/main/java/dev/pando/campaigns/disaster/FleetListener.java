@@ -3,7 +3,7 @@ package dev.pando.campaigns.disaster;
 import dev.pando.testkit.world.SimulatedMachine;
 import org.jspecify.annotations.Nullable;
 
-/** Receives a fleet's events for the trace and the fingerprint. */
+/** Receives the events of a simulated fleet of hosts, so that a run can trace them and hash them. */
 public interface FleetListener {
     void machineAdded(SimulatedMachine machine);
 

@@ -15,7 +15,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which fleet an empty host enters if a running fleet lists its address, or that of one of its peers. */
+/**
+ * Checks which fleet, if any, a host with an empty disk enters when a running fleet already lists its address or that
+ * of one of its peers. The host may be a wiped member of that fleet, or belong to a new fleet that reuses the address.
+ * A <i>fleet</i> is a set of hosts that share one metadata group. A host's <i>peers</i> are the addresses with which it
+ * is configured to form a fleet.
+ */
 @Tag("slow")
 final class ReusedHostAddressTest {
     private static final long SETTLE_MS = 15_000;
