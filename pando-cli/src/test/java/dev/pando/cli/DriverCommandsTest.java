@@ -59,6 +59,7 @@ final class DriverCommandsTest {
                         .toArray(String[]::new));
     }
 
+    /** Runs a command that must succeed, and returns what it printed. */
     private String output(String... words) {
         assertThat(run(words)).as(cli.err()).isZero();
         return cli.out();
@@ -92,6 +93,7 @@ final class DriverCommandsTest {
         assertThat(run("export-sqlite", file)).isNotZero();
         assertThat(cli.err()).contains("already exists");
 
+        // SQLite would apply a leftover log to a new database of the same name.
         Files.move(Path.of(file), dir.resolve("other.db-wal"));
         assertThat(run("export-sqlite", dir.resolve("other.db").toString())).isNotZero();
         assertThat(cli.err()).contains("other.db-wal");

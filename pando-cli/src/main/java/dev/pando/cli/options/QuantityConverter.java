@@ -3,7 +3,7 @@ package dev.pando.cli.options;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Converts a size or a duration. picocli shows the plain message only of its own type of exception. */
+/** Converts a size or a duration, and rethrows a mistake as the exception whose message picocli prints as is. */
 abstract class QuantityConverter<T> implements ITypeConverter<T> {
     /** @throws IllegalArgumentException with a message for the user */
     abstract T parse(String text);

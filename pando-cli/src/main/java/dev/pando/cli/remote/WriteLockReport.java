@@ -20,20 +20,19 @@ import org.jspecify.annotations.Nullable;
 record WriteLockReport(SharedStore.@Nullable LockStatus lock) {
     private static final String SERVICE = "jdbc";
 
-    /** The rest of the status matters most when a service does not respond. */
+    /** Short, because an operator needs the rest of the status most when the service does not respond. */
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     static WriteLockReport of(PandoClient client, Status status) {
         boolean hasService = status.machines().stream()
                 .flatMap(machines -> machines.details().stream())
                 .anyMatch(WriteLockReport::isOfDriver);
+        if (!hasService) {
+            return new WriteLockReport(null);
+        }
         try {
-            return new WriteLockReport(
-                    hasService
-                            ? new RemoteService(client, SERVICE)
-                                    .describe(TIMEOUT)
-                                    .writeLock()
-                            : null);
+            RemoteService service = new RemoteService(client, SERVICE);
+            return new WriteLockReport(service.describe(TIMEOUT).writeLock());
         } catch (RaftException e) {
             return new WriteLockReport(null);
         }
@@ -47,7 +46,7 @@ record WriteLockReport(SharedStore.@Nullable LockStatus lock) {
         return lock == null ? status : status.set("writeLock", ExactJson.treeOf(lock));
     }
 
-    /** Returns whole lines. */
+    /** Returns one line with its line break, or an empty string if there is no lock to report. */
     String text() {
         if (lock == null) {
             return "";

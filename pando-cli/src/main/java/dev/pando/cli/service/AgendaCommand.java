@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code pando agenda}. */
+/** {@code pando agenda}: manages a service's <i>agenda</i>, its scheduled commands and undelivered messages. */
 @Command(
         name = "agenda",
         description = {
@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
                     + " retry prints retried, and drop prints dropped, which is a count."
         })
 public final class AgendaCommand extends ServiceCommand {
-    /** Keeps the effect of one command small, even if the ids are long. */
+    /** Keeps the replicated changes of one drop request small, even if the keys are long. */
     private static final int KEYS_PER_DROP = 100;
 
     @Parameters(index = "0", paramLabel = "SERVICE", description = "The service's name.")
@@ -71,7 +71,7 @@ public final class AgendaCommand extends ServiceCommand {
 
     private RemoteService openAgenda() {
         RemoteService service = open(serviceName);
-        JsonNode unused = service.run(AgendaRequests.list("", 1), consistency); // explains why a service has no agenda
+        JsonNode unused = service.run(AgendaRequests.list("", 1), consistency); // fails if the service has no agenda
         return service;
     }
 
@@ -140,8 +140,8 @@ public final class AgendaCommand extends ServiceCommand {
         if (hasFilter()) {
             forEachItem(service, item -> chosen.add(item.path("key").asText()));
         }
-        // Dropping an outbox's first message releases the later ones, so those go first.
-        chosen.sort(Comparator.comparingLong(AgendaCommand::numberOf).reversed());
+        // Dropping an outbox's first message lets the later ones be delivered, so those are dropped first.
+        chosen.sort(Comparator.comparingLong(AgendaCommand::messageNumberOf).reversed());
         int dropped = 0;
         for (int from = 0; from < chosen.size(); from += KEYS_PER_DROP) {
             List<String> part = chosen.subList(from, Math.min(from + KEYS_PER_DROP, chosen.size()));
@@ -158,7 +158,7 @@ public final class AgendaCommand extends ServiceCommand {
         }
     }
 
-    private static long numberOf(String key) {
+    private static long messageNumberOf(String key) {
         return AgendaListing.parse(key) instanceof AgendaListing.Key.OfMessage message ? message.number() : 0;
     }
 }

@@ -15,7 +15,7 @@ import java.util.Base64;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code pando export-sqlite}. A member creates the file, because the CLI has no SQLite. */
+/** {@code pando export-sqlite}: downloads a SQLite file that a member builds, because the CLI has no SQLite. */
 @Command(
         name = "export-sqlite",
         description = {
