@@ -11,6 +11,7 @@ final class VarintTest {
     @ParameterizedTest
     @CsvSource({"0, 00", "127, 7f", "128, 8001", "624485, e58e26", "-1, ffffffffffffffffff01"})
     void numberHasTheBytesOfLeb128(long number, String hex) {
+        // The number starts at offset 1, to check that each method respects the offset.
         ByteBuffer buffer = ByteBuffer.allocate(1 + Varint.bytes(number));
 
         Varint.put(buffer.position(1), number);
