@@ -21,10 +21,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The clients close only their sending side, which the server cannot tell from a disconnect. */
+/**
+ * Checks what becomes of a command whose HTTP client disconnects. The clients close only their sending side, so they
+ * can still read the response. The server cannot tell that from a disconnect.
+ */
 @Tag("extended")
 @Tag("real-clock")
 final class DisconnectedCommandTest {
+    /** How many commands wait behind the first one, and keep their callers. */
+    private static final int OTHER_COMMANDS = 10;
+
     private static final Service SERVICE = Service.named("app").command("work", Work.class);
 
     private final CompletableFuture<Boolean> started = new CompletableFuture<>();
@@ -71,7 +77,7 @@ final class DisconnectedCommandTest {
             started.join();
             List<CompletableFuture<String>> others = Stream.generate(
                             () -> SERVICE.of(member).submitAsync(new Work("other")))
-                    .limit(10)
+                    .limit(OTHER_COMMANDS)
                     .toList();
 
             CompletableFuture<Client.Response> timedOut = CompletableFuture.supplyAsync(() ->
@@ -86,7 +92,7 @@ final class DisconnectedCommandTest {
             assertThat(responseOf(first)).contains("HTTP/1.1 200", "\"first\"");
             assertThat(timedOut.join().status()).isEqualTo(503);
             others.forEach(CompletableFuture::join);
-            assertThat(runs).hasSize(11).doesNotContain("second");
+            assertThat(runs).hasSize(1 + OTHER_COMMANDS).doesNotContain("second"); // "first" and the others
         }
     }
 }

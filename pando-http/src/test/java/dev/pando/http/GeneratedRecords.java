@@ -16,7 +16,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
-/** Generates and compiles random records, each with a random value. One thread uses it. */
+/**
+ * Generates the Java source of random record types with Jackson annotations, compiles it, and returns a random value of
+ * each type. {@link ServiceSchemasTest} checks their JSON against the OpenAPI schemas. Not thread-safe.
+ */
 final class GeneratedRecords {
     private static final String PREAMBLE = """
         import com.fasterxml.jackson.annotation.*;
@@ -106,6 +109,7 @@ final class GeneratedRecords {
                 name, parts.stream().map(Part::value).collect(Collectors.joining(", ", "new " + name + "(", ")")));
     }
 
+    /** Returns a component with an annotation that changes its JSON form. */
     private Part annotated() {
         String asText = "@JsonFormat(shape = JsonFormat.Shape.STRING)";
         String id = random.nextLong() + "L";
@@ -126,6 +130,7 @@ final class GeneratedRecords {
         };
     }
 
+    /** Returns a simple type, a record, or a generic type around another part. */
     private Part part(int depth) {
         if (depth > 3 || random.nextInt(2) == 0) {
             return leaf();

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Retries a keyed command at a server whose release does not know it. */
+/**
+ * Retries a command with its {@code Idempotency-Key} after the application was rolled back to a release that lacks the
+ * command, or some of its fields. The retry must get the first result, although a new request would be rejected.
+ */
 @Tag("extended")
 @Tag("real-clock")
 final class KeyedRetryRoutesTest {
@@ -30,6 +33,7 @@ final class KeyedRetryRoutesTest {
     record NewPay(long cents, Optional<String> note, Optional<String> reference) implements Command<Long> {}
 
     private <C extends Command<Long>> RaftOptions options(Service release, Class<C> type) {
+        // The handler returns how often it has run, so a result of 1 shows that a retry did not run it again.
         return release.transactional(Tables.onHeap(PAID))
                 .onCommand(type, (tx, command) -> tx.update(PAID, "count", 0L, count -> count + 1))
                 .register(Raft.options().dataDir(directory).segmentBytes(1 << 20));
@@ -47,8 +51,8 @@ final class KeyedRetryRoutesTest {
             assertThat(pay(server, RENT, "k").text()).isEqualTo("1");
         }
 
-        assertRetryAt(Service.named("bank").command("pay", OldPay.class), 400);
-        assertRetryAt(Service.named("bank").command("other", OldPay.class), 404);
+        assertRetryAt(Service.named("bank").command("pay", OldPay.class), /* statusOfNewKey= */ 400);
+        assertRetryAt(Service.named("bank").command("other", OldPay.class), /* statusOfNewKey= */ 404);
     }
 
     private void assertRetryAt(Service release, int statusOfNewKey) {

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The headers that a browser sends through a reverse proxy, or from another site. */
+/**
+ * Checks which requests the server accepts through a reverse proxy, or from the page of another site. No proxy runs:
+ * the tests send the headers that a browser or a proxy would add.
+ */
 @Tag("real-clock")
 final class ReverseProxyTest {
     private static final Service BANK = Bank.named("bank");
@@ -103,7 +106,7 @@ final class ReverseProxyTest {
     void allowedOriginReachesOnlyTheServicesCalls() {
         Client.Response query = client.postJson(QUERY, "{}", "Origin", APP, "Sec-Fetch-Site", "cross-site");
 
-        assertThat(query.status()).isEqualTo(400);
+        assertThat(query.status()).isEqualTo(400); // the origin is accepted, but the body lacks the account
         assertThat(query.header("Access-Control-Allow-Origin")).isEqualTo(APP);
         assertThat(client.postJson("/services/bank/rows", "{\"table\": \"balances\"}", "Origin", APP)
                         .status())

@@ -74,8 +74,8 @@ final class ServiceSchemasTest {
             OpenApi api = OpenApi.of(client);
             for (int i = 0; i < RECORDS; i++) {
                 byte[] frame = service.queryType().queries().encode((Query<?>) samples.get(i));
-                String sent = new String(frame, UTF_8).replaceFirst("^[^{]*", "");
-                check(client, api, "/services/s/queries/echo" + i, sent);
+                String json = new String(frame, UTF_8).replaceFirst("^[^{]*", ""); // drops what precedes the JSON
+                check(client, api, "/services/s/queries/echo" + i, json);
             }
         }
     }
@@ -86,19 +86,20 @@ final class ServiceSchemasTest {
         return accessor.invoke(query);
     }
 
+    /** Sends a query that returns its argument. The response must match the schemas, and work as the next argument. */
     private static void check(Client client, OpenApi api, String path, String request) {
         JsonNode operation = api.document().path("paths").path(path).path("post");
         Client.Response response = client.postJson(path, request);
         assertThat(response.status()).as("%s gave %s", request, response.text()).isEqualTo(200);
-        String again = "{\"value\":" + response.text() + "}";
+        String echoed = "{\"value\":" + response.text() + "}";
 
         assertThat(api.violations(operation.at("/responses/200/content/application~1json/schema"), response.json()))
                 .as(response.text())
                 .isEmpty();
-        assertThat(api.violations(operation.at("/requestBody/content/application~1json/schema"), Client.json(again)))
-                .as(again)
+        assertThat(api.violations(operation.at("/requestBody/content/application~1json/schema"), Client.json(echoed)))
+                .as(echoed)
                 .isEmpty();
-        assertThat(client.postJson(path, again).text()).isEqualTo(response.text());
+        assertThat(client.postJson(path, echoed).text()).isEqualTo(response.text());
         assertThat(api.document().path("components").toString())
                 .as("a part without a schema")
                 .doesNotContainPattern("(?i)(my_?part_?|named-)\\d\":\\{}");

@@ -58,6 +58,7 @@ final class Nginx implements AutoCloseable {
         process = new ProcessBuilder(program, "-p", directory.toString(), "-c", "nginx.conf", "-e", "stderr")
                 .redirectErrorStream(true)
                 .start();
+        // nginx is listening once it logs the start of its workers.
         BufferedReader log = process.inputReader();
         List<String> lines = new ArrayList<>();
         for (String line = log.readLine(); line == null || !line.contains("start worker"); line = log.readLine()) {

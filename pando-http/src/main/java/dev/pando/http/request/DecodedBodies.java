@@ -9,9 +9,9 @@ import java.util.function.Supplier;
 /**
  * Limits the memory of the objects that are decoded from request bodies, which can be 30 times the size of the JSON.
  *
- * <p>One request may take twice the budget, so that a server accepts any request that its heap can hold. Such a request
- * is charged three quarters of the budget. It therefore excludes other large requests, but not ordinary ones.
- * Thread-safe.
+ * <p>All requests share one budget. A single request may still need up to twice the budget, so that a server accepts
+ * any request that its heap can hold. No request is charged more than three quarters of the budget, so a very large one
+ * excludes other large requests, but leaves capacity for ordinary ones. Thread-safe.
  */
 public final class DecodedBodies {
     public static final DecodedBodies PROCESS = new DecodedBodies(HeapLimit.HTTP_DECODED_BODIES.bytes());
@@ -29,7 +29,7 @@ public final class DecodedBodies {
         return 2L * body.length;
     }
 
-    /** @throws ProblemException if the request needs too much, now or ever */
+    /** @throws ProblemException if the request exceeds the limit for one request, or the budget is exhausted */
     BodyBudget.Share reserve(long bytes) {
         long maxBytes = 2 * limitBytes;
         if (bytes > maxBytes) {
@@ -44,7 +44,7 @@ public final class DecodedBodies {
     /**
      * Starts a call that decodes a body, and reserves memory for it until it completes.
      *
-     * @throws ProblemException if the request needs too much, now or ever
+     * @throws ProblemException if the request exceeds the limit for one request, or the budget is exhausted
      */
     public <T> CompletableFuture<T> during(long bytes, Supplier<CompletableFuture<T>> call) {
         BodyBudget.Share share = reserve(bytes);

@@ -8,10 +8,10 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 
-/** Lets the pages of declared origins call the services' commands and queries, through CORS. Thread-safe. */
+/** Implements CORS, so that web pages from allowed {@link Origins} can call commands and queries. Thread-safe. */
 final class CrossOrigin {
     private static final Pattern CALL = Pattern.compile("(/groups/[^/]+)?/services/[^/]+/(commands|queries)/[^/]+");
-    private static final String CACHED_SECONDS = "600";
+    private static final String PREFLIGHT_MAX_AGE_SECONDS = "600";
 
     private final Set<String> allowed;
 
@@ -32,7 +32,7 @@ final class CrossOrigin {
         return request.getMethod().equals("OPTIONS") && allows(request);
     }
 
-    /** Also lets the page read an error. */
+    /** Adds the CORS headers if the origin is allowed. An error response needs them too, or the page cannot read it. */
     void addHeaders(Request request, Response response) {
         if (!allows(request)) {
             return;
@@ -47,7 +47,7 @@ final class CrossOrigin {
                     "Access-Control-Allow-Headers",
                     Objects.requireNonNullElse(
                             request.getHeaders().get("Access-Control-Request-Headers"), "Content-Type"));
-            headers.put("Access-Control-Max-Age", CACHED_SECONDS);
+            headers.put("Access-Control-Max-Age", PREFLIGHT_MAX_AGE_SECONDS);
         }
     }
 }

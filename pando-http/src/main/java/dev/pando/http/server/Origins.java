@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The origins that an operator has declared, besides the one that a request's Host header names. Immutable.
+ * The web origins that an operator allows, in addition to the one that a request's Host header names. Immutable.
  *
  * @param publicUrl where a reverse proxy serves this server, without a final slash
  * @param ofServices the origins whose pages may call the services' commands and queries

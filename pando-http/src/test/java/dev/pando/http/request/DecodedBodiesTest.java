@@ -9,6 +9,10 @@ import dev.pando.http.problem.ProblemException;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Checks the limits of {@link DecodedBodies} with a budget of 100 bytes. One request may then need up to 200 bytes, and
+ * is charged at most 75.
+ */
 final class DecodedBodiesTest {
     private final DecodedBodies bodies = new DecodedBodies(100);
 
