@@ -47,8 +47,8 @@ final class RocksErrors {
     }
 
     /**
-     * Returns a listener that reports the corruption that a compaction meets, even if no write follows. RocksDB's Java API
-     * cannot pass it the errors of a flush without a write-ahead log, so the next write or checkpoint reports those.
+     * Returns a listener that reports corruption as soon as a compaction finds it. RocksDB's Java API cannot pass the
+     * listener the errors of a flush without a write-ahead log, so the next write or checkpoint reports those.
      */
     AbstractEventListener newListener() {
         return new AbstractEventListener(AbstractEventListener.EnabledEventCallback.ON_BACKGROUND_ERROR) {
