@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A file from which a new cluster starts: a backup, or a database that is converted into one. The option that names it
- * usually stays in the start command, so each start checks it. Used by the starting thread.
+ * usually stays in the start command, so each start checks the file. Used by the starting thread.
  */
 public interface InitialData {
     /**
@@ -18,10 +18,10 @@ public interface InitialData {
      *
      * @param source the cluster id in the backup
      * @param trailerIndex the index in the backup's trailer, which tells the backups of one cluster apart
-     * @param fingerprint equal for files with the same data, and without spaces
+     * @param fingerprint a text without spaces that is equal for files with the same data
      */
     record Content(ClusterId source, long trailerIndex, String fingerprint) {
-        /** Reads only the header and the trailer, whose checksum covers the whole file. Null if that fails. */
+        /** Reads only the header and the trailer, whose checksum covers the file. Returns null if they are unreadable. */
         public static @Nullable Content ofBackup(Path backup) {
             if (!Files.isRegularFile(backup)) {
                 return null;

@@ -31,7 +31,7 @@ public final class NewFile {
 
     private NewFile() {}
 
-    /** Writes the file's content to a stream, and describes it. */
+    /** Writes the file's content to a stream, and returns a description of it, which {@link #write} passes on. */
     public interface Content<T> {
         T writeTo(OutputStream out) throws IOException;
     }
@@ -85,7 +85,7 @@ public final class NewFile {
         }
     }
 
-    /** A second writer takes the partial file for a leftover, and replaces it with its own. */
+    /** Returns false if the partial file is gone, or if a second writer took it for a leftover and replaced it. */
     private static boolean isSameFile(Path part, Object identity) throws IOException {
         return Files.exists(part) && identity.equals(identityOf(part));
     }

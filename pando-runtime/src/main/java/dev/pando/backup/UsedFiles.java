@@ -14,10 +14,10 @@ import java.util.Objects;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records that a cluster has started from a file. Otherwise a start without its data directory would use the file
- * again, and serve the data of that day. The record must outlive the directory, so it is kept beside the file. It is
- * written only after a successful start. It also counts if the file changes, because a newer copy is still outdated.
- * Stateless.
+ * Keeps a second cluster from starting from the same {@link InitialData} file. The option that names the file usually
+ * stays in the start command, so a member that lost its data directory would silently serve the file's old data. After
+ * a successful start, this class therefore writes a record beside the file, where it outlives the data directory. The
+ * record applies even if the file is replaced, because a newer copy is still outdated. Stateless.
  */
 public final class UsedFiles {
     private static final String SUFFIX = ".pando-used";
@@ -32,7 +32,7 @@ public final class UsedFiles {
     public static void checkUnused(InitialData data) {
         Path file = data.file();
         if (data.content() == null) {
-            return; // the restore reports that
+            return; // the restore reports a missing or invalid file
         }
         if (isUsed(file)) {
             throw refusal(file, "");
@@ -44,7 +44,7 @@ public final class UsedFiles {
         }
     }
 
-    /** @param where empty, or the words that name the peer with the record */
+    /** @param where empty if this member has the record; otherwise " on the peer " and the peer that has it */
     public static StartException refusal(Path file, String where) {
         return new StartException("No cluster was created, because one has already started from " + file
                 + ", and its later changes would be missing. The data directory is empty: check its path, and that"

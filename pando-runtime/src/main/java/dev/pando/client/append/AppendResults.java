@@ -70,7 +70,7 @@ final class AppendResults {
         return hasProgress;
     }
 
-    /** Completes an append with its outcome, unless another member may have a better one. */
+    /** Completes an append, unless its state machine has halted on this member and may still run on another. */
     private void complete(long sequence, ClientAppend append, byte[] outcome) {
         MachineHaltedException halt = CommandOutcome.haltIn(outcome);
         if (halt != null && !halts.isHaltedEverywhere(append.machine(), halt)) {
