@@ -18,16 +18,26 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Scans tables, and encodes results, in a process whose calls may hold 1 MiB. */
+/**
+ * Checks that {@link CallMemory} fails a call whose scanned rows or encoded result would exhaust the heap. In these
+ * tests, all running calls together may hold 1 MiB.
+ */
 final class ScanMemoryTest {
     private static final Table<String, String> TEXTS = Table.of("texts", String.class, String.class);
     private static final Table<Integer, Codes> CODES = Table.of("codes", Integer.class, Codes.class);
     private static final int TEXT_COUNT = 2_000;
+    private static final int TEXT_LENGTH = 600;
+
+    /** The values of one such page fit the budget, but those of two pages do not. */
+    private static final int PAGE_ROWS = 1_000;
 
     /** Each table takes about 2 MB once it is decoded, although the codes have only 160 KB of JSON. */
     private static final Tree ROWS = rows();
 
-    private final CallMemory memory = new CallMemory(3 << 19);
+    /** 1.5 MiB, of which calls may hold two thirds. */
+    private static final long HEAP_BYTES = 3 << 19;
+
+    private final CallMemory memory = new CallMemory(HEAP_BYTES);
 
     record Codes(List<String> codes) {}
 
@@ -36,10 +46,13 @@ final class ScanMemoryTest {
     private static Tree rows() {
         Tree rows = Tree.EMPTY;
         for (int i = 0; i < TEXT_COUNT; i++) {
-            rows = rows.put(TEXTS.keys().encode("k".repeat(600) + i), ("\"" + "v".repeat(600) + "\"").getBytes(UTF_8));
+            String key = "k".repeat(TEXT_LENGTH) + i;
+            String json = "\"" + "v".repeat(TEXT_LENGTH) + "\"";
+            rows = rows.put(TEXTS.keys().encode(key), json.getBytes(UTF_8));
         }
+        String hundredCodes = "{\"codes\":[" + "\"a\",".repeat(99) + "\"a\"]}";
         for (int i = 0; i < 400; i++) {
-            rows = rows.put(CODES.keys().encode(i), ("{\"codes\":[" + "\"a\",".repeat(99) + "\"a\"]}").getBytes(UTF_8));
+            rows = rows.put(CODES.keys().encode(i), hundredCodes.getBytes(UTF_8));
         }
         return rows;
     }
@@ -57,7 +70,7 @@ final class ScanMemoryTest {
             assertThatIllegalStateException().isThrownBy(collect::run).withMessageContainingAll("limit()", "iterate");
         }
         assertThat(all.limit(500).toMap()).hasSize(500);
-        assertThat(all.stream().filter(row -> row.getValue().length() == 600)).hasSize(TEXT_COUNT);
+        assertThat(all.stream().filter(row -> row.getValue().length() == TEXT_LENGTH)).hasSize(TEXT_COUNT);
     }
 
     @Test
@@ -67,25 +80,25 @@ final class ScanMemoryTest {
 
     @Test
     void pagesThatOneCallDropsDoNotAddUp() {
-        Scan<String, String> page = begin().scan(TEXTS).limit(1_000);
+        Scan<String, String> page = begin().scan(TEXTS).limit(PAGE_ROWS);
 
         for (int i = 0; i < 5; i++) {
-            assertThat(page.values()).hasSize(1_000);
+            assertThat(page.values()).hasSize(PAGE_ROWS);
         }
     }
 
     @Test
     void callHoldsItsRowsUntilAnyThreadEndsItsTransaction() {
         TableReader first = begin();
-        first.scan(TEXTS).limit(1_000).values();
-        Scan<String, String> second = begin().scan(TEXTS).limit(1_000);
+        first.scan(TEXTS).limit(PAGE_ROWS).values();
+        Scan<String, String> second = begin().scan(TEXTS).limit(PAGE_ROWS);
         assertThatThrownBy(second::values)
                 .isInstanceOf(OverloadedException.class)
                 .hasMessageContaining("limit()");
 
         CompletableFuture.runAsync(first::end).join();
 
-        assertThat(second.values()).hasSize(1_000);
+        assertThat(second.values()).hasSize(PAGE_ROWS);
     }
 
     @Test

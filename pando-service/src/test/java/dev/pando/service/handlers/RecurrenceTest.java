@@ -8,6 +8,10 @@ import java.time.ZoneId;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/**
+ * Checks when a daily job runs next, around daylight saving changes and after missed runs. A <i>mark</i> is what a job
+ * stores about its last run: see {@link Recurrence#markOf}.
+ */
 final class RecurrenceTest {
     @ParameterizedTest(name = "{4}")
     @CsvSource(textBlock = """

@@ -11,8 +11,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/**
+ * Checks that {@link EmptyRanges} lets a transaction's scans skip the rows that it has deleted, without changing what
+ * the scans return.
+ */
 final class EmptyRangesTest {
     private static final byte[] VALUE = {1};
+    private static final boolean ASCENDING = false;
+    private static final boolean DESCENDING = true;
 
     private final EmptyRanges ranges = new EmptyRanges();
     private Tree stored = Tree.EMPTY;
@@ -32,6 +38,7 @@ final class EmptyRangesTest {
         ranges.onWrite(new Row(key, value));
     }
 
+    /** Returns the transaction's view: its changes over the stored rows. Counts each stored row that a scan reads. */
     private Overlay rows() {
         return new Overlay(
                 new Rows() {
@@ -55,10 +62,11 @@ final class EmptyRangesTest {
     void drainingSeveralRangesInTurnVisitsEachRowAFewTimes() {
         fill(9_000);
 
+        // Each third of the table loses one row per round: its first, its last, and its second, respectively.
         for (int i = 0; i < 2_999; i++) {
-            write(ranges.scan(rows(), key(0), key(3_000), false).next().key(), Row.DELETED);
-            write(ranges.scan(rows(), key(3_000), key(6_000), true).next().key(), Row.DELETED);
-            Iterator<Row> behindTheFirst = ranges.scan(rows(), key(6_000), key(9_000), false);
+            write(ranges.scan(rows(), key(0), key(3_000), ASCENDING).next().key(), Row.DELETED);
+            write(ranges.scan(rows(), key(3_000), key(6_000), DESCENDING).next().key(), Row.DELETED);
+            Iterator<Row> behindTheFirst = ranges.scan(rows(), key(6_000), key(9_000), ASCENDING);
             behindTheFirst.next();
             write(behindTheFirst.next().key(), Row.DELETED);
         }
@@ -81,9 +89,10 @@ final class EmptyRangesTest {
                 byte[] found = actual.next().key();
                 assertThat(found).isEqualTo(expected.next().key());
                 if (random.nextInt(4) == 0) {
-                    write(
-                            random.nextInt(4) == 0 ? key(random.nextInt(600)) : found,
-                            random.nextInt(4) == 0 ? VALUE : Row.DELETED);
+                    // Most writes delete the row just found, so that empty ranges form.
+                    byte[] writtenKey = random.nextInt(4) == 0 ? key(random.nextInt(600)) : found;
+                    byte[] writtenValue = random.nextInt(4) == 0 ? VALUE : Row.DELETED;
+                    write(writtenKey, writtenValue);
                 }
             }
             assertThat(actual.hasNext()).isEqualTo(expected.hasNext());

@@ -10,7 +10,11 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The lower bounds are the sizes of the JDK's objects. The JSON has single quotes in place of double ones. */
+/**
+ * Checks how {@link DecodedSize} estimates the heap that JSON takes once it is decoded. Each lower bound is the size in
+ * bytes of the JDK's objects, and each upper bound limits the overestimate. The JSON in these tests has single quotes
+ * in place of double ones.
+ */
 final class DecodedSizeTest {
     private static final int COUNT = 1_000;
 

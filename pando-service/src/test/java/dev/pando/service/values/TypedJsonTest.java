@@ -23,8 +23,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A request from outside means what it says, or fails with the name of its field. */
+/**
+ * Checks how {@link RequestJson} decodes JSON from outside the application. A request is either decoded without a
+ * change of meaning, or rejected with the name of the offending field.
+ *
+ * <p>The first column of each table names one of the nested types. The JSON has backticks in place of double quotes.
+ */
 final class TypedJsonTest {
+    /** The first protocol level at which members do not round the decimals in a {@link JsonNode} to doubles. */
+    private static final int EXACT_TREES_LEVEL = 6;
+
     static class Line {
         long cents;
         int count = 1;
@@ -185,7 +193,7 @@ final class TypedJsonTest {
         Numbers | {`wrap`: `box`}                                  | wrap                | [gift-box]
         """)
     void requestThatWouldChangeNamesItsField(String type, String json, String field, String problem) {
-        assertThatThrownBy(() -> jsonOf(type).decodeTyped(bytesOf(json), false))
+        assertThatThrownBy(() -> jsonOf(type).decodeTyped(bytesOf(json), /* isRounded= */ false))
                 .hasMessageContaining(problem)
                 .isInstanceOfSatisfying(
                         InvalidJsonException.class, e -> assertThat(e.field()).isEqualTo(field));
@@ -217,9 +225,9 @@ final class TypedJsonTest {
     void requestWithAClearMeaningIsAccepted(String type, String json, String expected) throws Exception {
         RequestJson request = jsonOf(type);
 
-        byte[] logged = request.encode(request.decodeTyped(bytesOf(json), false));
+        byte[] logged = request.encode(request.decodeTyped(bytesOf(json), /* isRounded= */ false));
 
-        assertThat(request.encode(request.decode(logged, 6))).asString(UTF_8).contains(expected.replace('`', '"'));
+        assertThat(request.encode(request.decode(logged, EXACT_TREES_LEVEL))).asString(UTF_8).contains(expected.replace('`', '"'));
     }
 
     @Test
@@ -227,9 +235,9 @@ final class TypedJsonTest {
         RequestJson request = jsonOf("Free");
         byte[] precise = bytesOf("{`data`: 1.234567890123456789}");
 
-        assertThat(((Free) request.decode(precise, 5)).data.isDouble()).isTrue();
-        assertThatThrownBy(() -> request.decodeTyped(precise, true))
+        assertThat(((Free) request.decode(precise, EXACT_TREES_LEVEL - 1)).data.isDouble()).isTrue();
+        assertThatThrownBy(() -> request.decodeTyped(precise, /* isRounded= */ true))
                 .hasMessageContaining("'data' has a number with more digits");
-        assertThat(request.decodeTyped(bytesOf("{`data`: 19.90}"), true)).isNotNull();
+        assertThat(request.decodeTyped(bytesOf("{`data`: 19.90}"), /* isRounded= */ true)).isNotNull();
     }
 }
