@@ -21,7 +21,7 @@ public interface InitialData {
      * @param fingerprint a text without spaces that is equal for files with the same data
      */
     record Content(ClusterId source, long trailerIndex, String fingerprint) {
-        /** Reads only the header and the trailer, whose checksum covers the file. Returns null if they are unreadable. */
+        /** Reads only the header and the trailer, whose checksum covers the file. Returns null on failure. */
         public static @Nullable Content ofBackup(Path backup) {
             if (!Files.isRegularFile(backup)) {
                 return null;
