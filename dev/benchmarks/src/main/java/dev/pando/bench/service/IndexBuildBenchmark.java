@@ -27,7 +27,7 @@ public final class IndexBuildBenchmark {
     private static final int IN_FLIGHT = 64;
     private static final int SECONDS_OF_RATE = 10;
 
-    /** Longer than the rest of the build, whose end no call can observe. */
+    /** How long to sleep so that the index build finishes. No call can observe its end. */
     private static final Duration REST = Duration.ofMinutes(1);
 
     private static final Table<Integer, String> GUESTS = Table.of("guests", Integer.class, String.class);

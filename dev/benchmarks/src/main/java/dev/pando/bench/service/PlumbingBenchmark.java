@@ -25,9 +25,9 @@ import java.util.concurrent.Semaphore;
 import java.util.function.LongFunction;
 
 /**
- * Compares an index, a scheduled command and an outbox with the same work in plain tables. A turn ends when its last
- * timer has fired, or its last mail is delivered. The argument is a scratch directory; the script {@code tables} passes
- * it.
+ * Compares the built-in index, scheduled commands and outbox with the same work done by hand in plain tables. The
+ * timing of each includes firing the last timer or delivering the last mail. The argument is a scratch directory; the
+ * script {@code tables} passes it.
  */
 public final class PlumbingBenchmark {
     private static final int COMMANDS = 20_000;

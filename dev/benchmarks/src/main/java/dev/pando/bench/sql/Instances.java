@@ -16,7 +16,7 @@ final class Instances implements AutoCloseable {
     private final List<Process> processes = new ArrayList<>();
     private long payments;
 
-    /** The result of one turn under load. */
+    /** The result of one call of {@link #measure}. The rate is in calls per second. */
     record Measurement(double rate, double p99Ms) {}
 
     Instances(String name, String classPath) {

@@ -53,7 +53,7 @@ public final class PostgresComparison {
     private final Instances postgres = new Instances("PostgreSQL", Children.CLASS_PATH);
     private final Instances release;
 
-    /** Those that run. */
+    /** The applications that this run compares: Pando, and PostgreSQL or the earlier release or both. */
     private final List<Instances> sides = new ArrayList<>();
 
     private record Row(String name, String workload, int callers, List<Integer> instances) {
