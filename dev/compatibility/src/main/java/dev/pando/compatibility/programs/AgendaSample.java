@@ -19,9 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The scheduled commands, the repeating job and the outbox of one transactional service. Each round leaves a command and
- * a message that are done, and others that fail in the writer's process. The reader must run each of those once, and
- * deliver each message with the id that the writer saw.
+ * Checks that one build (the reader) completes the scheduled commands and outbox messages that another (the writer) has
+ * stored. Each round leaves a command and a message that are done, and others that fail in the writer's process. The
+ * reader must run each of those once, and deliver each message with the id that the writer saw.
  */
 final class AgendaSample<W, V> implements RecipeSample {
     private static final Instant DISTANT_FUTURE = Instant.parse("2999-01-01T00:00:00.123456789Z");

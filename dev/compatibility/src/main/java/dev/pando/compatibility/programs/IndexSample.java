@@ -20,9 +20,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table with three indexes: one with repeated keys, a unique one, and one whose key is a record and which leaves some
- * rows out. The reader searches each by key, which fails unless it encodes the keys as the writer did. It must also find
- * the unique index's keys taken.
+ * Checks that one build (the reader) can use the indexes that another (the writer) has stored: one with repeated keys,
+ * a unique one, and a partial one with a record as its key. A search by key fails unless the reader encodes the keys as
+ * the writer did. The reader must also reject a duplicate of a unique key.
  */
 final class IndexSample implements RecipeSample {
     private static final List<String> GUESTS = List.of("ann", "anna", "zoe");

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.util.List;
 
-/** Runs one of a check's requests for each line of standard input. Each response ends with {@link #DONE}. */
+/** Serves the requests that a compatibility check writes to standard input. Each response ends with {@link #DONE}. */
 public final class Requests {
     public static final String DONE = "done";
 

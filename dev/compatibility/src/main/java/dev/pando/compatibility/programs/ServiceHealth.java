@@ -4,7 +4,7 @@ import dev.pando.Member;
 import dev.pando.Status;
 import java.util.List;
 
-/** Runs the requests about a member's protocol level and alarms. */
+/** Serves a compatibility check's requests about a member's protocol level and alarms. */
 final class ServiceHealth {
     private ServiceHealth() {}
 

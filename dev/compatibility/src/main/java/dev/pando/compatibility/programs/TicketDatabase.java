@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Keeps tickets in SQLite. Its statements and migrations use random numbers, the clock and parameters of each type,
- * which every build must repeat from an effect with the same result.
+ * Keeps tickets in SQLite. Its statements and migrations use random numbers, the clock and parameters of each type.
+ * Every build must get the same result when it replays them from an <i>effect</i>, a command's replicated changes.
  */
 final class TicketDatabase implements TicketStore<Connection, Connection> {
     /** An effect holds at most 60 KiB of a migration, so a migration that writes this many bytes needs two. */

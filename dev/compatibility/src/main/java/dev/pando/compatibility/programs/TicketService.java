@@ -10,11 +10,12 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * A transactional service, which runs once on each store. A command returns the line that it leaves in the state, once
- * its deadlines have expired. Tickets have random values, so a second run of a handler would return another line.
+ * The sample transactional service of the compatibility checks, with one instance per store. Its state is a list of
+ * lines, and a command returns the line that it leaves there once its deadlines have expired. Tickets have random
+ * values, so a second run of a handler would return another line.
  */
 final class TicketService {
-    /** Identifies this JVM, and with that a leader. */
+    /** Identifies this JVM, so that work can be left to a leader in another process. */
     static final String PROCESS = UUID.randomUUID().toString();
 
     static final Service ON_HEAP = declare("heap");

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Transactional services on all three stores. The reader repeats every command with its request key, and expires the
- * deadlines that the writer has left. It must get the writer's outcomes, and then find the state that those imply.
+ * Checks that one build (the reader) continues the {@link TicketService}s of another (the writer). The reader retries
+ * every command and expires the remaining deadlines. It must get the writer's outcomes, and the state that they imply.
  */
 final class TransactionsSample implements RecipeSample {
     private static final int LAST_MIGRATION = 2;
