@@ -270,7 +270,9 @@ final class CleanConnectionTest {
         db.setAutoCommit(false);
         rows(db, "DELETE FROM t");
         source.close();
-        failsWith(CANNOT_CONNECT, () -> DriverManager.getConnection(source.getUrl() + "&listen=127.0.0.1:0&join=x&found"));
+        failsWith(
+                CANNOT_CONNECT,
+                () -> DriverManager.getConnection(source.getUrl() + "&listen=127.0.0.1:0&join=x&found"));
 
         db.rollback();
 

@@ -160,7 +160,9 @@ final class AbandonedRunsTest {
     @Test
     void blockedCommandOnAHostGivesItsPoolAnotherThread() throws InterruptedException {
         HostOptions oneThread = HostOptions.defaults().blockingGroups(name -> true, 1);
-        try (Host host = Raft.options().dataDir(dir).host("127.0.0.1:0", name -> options(/* isRocksDb= */ false, TIMEOUT), oneThread)) {
+        try (Host host = Raft.options()
+                .dataDir(dir)
+                .host("127.0.0.1:0", name -> options(/* isRocksDb= */ false, TIMEOUT), oneThread)) {
             assertCommandIsAbandoned(host.start("notes"));
         }
     }

@@ -345,7 +345,10 @@ final class AgendaTest {
     @Test
     void onlyCommittedMessagesAreDeliveredInOrder() {
         office.evaluate(new Send("discarded", /* fails= */ false));
-        office.batch(new Send("a", /* fails= */ false), new Send("undone", /* fails= */ true), new Send("b", /* fails= */ false));
+        office.batch(
+                new Send("a", /* fails= */ false),
+                new Send("undone", /* fails= */ true),
+                new Send("b", /* fails= */ false));
         assertThat(attempts).isEmpty();
 
         office.pass(Duration.ofMinutes(5));
@@ -387,7 +390,9 @@ final class AgendaTest {
     @Test
     void fullOutboxFailsOnlyTheCommandsThatSend() {
         failing.add("m");
-        Command<?>[] six = Stream.generate(() -> new Send("m", /* fails= */ false)).limit(6).toArray(Command<?>[]::new);
+        Command<?>[] six = Stream.generate(() -> new Send("m", /* fails= */ false))
+                .limit(6)
+                .toArray(Command<?>[]::new);
 
         assertThat(office.batch(six)).singleElement().asString().contains("outbox 'mails' is full");
         assertThat(office.batch(new Note("n"))).isEmpty();

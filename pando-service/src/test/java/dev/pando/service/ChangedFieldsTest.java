@@ -171,7 +171,8 @@ final class ChangedFieldsTest {
         CommandCodec codec = new CommandCodec(serviceWith(later).definition());
 
         assertThatThrownBy(() -> codec.checkNew(request, LENIENT_LEVEL)).hasMessageContaining(reason);
-        assertThatThrownBy(() -> codec.decode(ByteBuffer.wrap(request), STRICT_LEVEL)).hasMessageContaining(reason);
+        assertThatThrownBy(() -> codec.decode(ByteBuffer.wrap(request), STRICT_LEVEL))
+                .hasMessageContaining(reason);
     }
 
     @Test
@@ -179,8 +180,8 @@ final class ChangedFieldsTest {
         byte[] logged = new CommandCodec(serviceWith(OptionalLimit.class).definition())
                 .encode(new OptionalLimit(Optional.empty()));
 
-        Command<?> replayed =
-                new CommandCodec(serviceWith(PrimitiveLimit.class).definition()).decode(ByteBuffer.wrap(logged), LENIENT_LEVEL);
+        Command<?> replayed = new CommandCodec(serviceWith(PrimitiveLimit.class).definition())
+                .decode(ByteBuffer.wrap(logged), LENIENT_LEVEL);
 
         assertThat(replayed).isEqualTo(new PrimitiveLimit(0));
     }

@@ -73,7 +73,8 @@ final class DeadlineShareTest {
     }
 
     private TransactionalMachine<?, ?> machineOf(Handlers<Transaction, ReadTransaction> handlers) {
-        return new TransactionalMachine<>(handlers.set(), tables.store, /* declaredVersion= */ 0, /* timeoutNanos= */ Long.MAX_VALUE);
+        return new TransactionalMachine<>(
+                handlers.set(), tables.store, /* declaredVersion= */ 0, /* timeoutNanos= */ Long.MAX_VALUE);
     }
 
     /** Evaluates and applies a batch, and returns when the next one is due. */
@@ -118,7 +119,8 @@ final class DeadlineShareTest {
 
     @Test
     void rowsThatAreDueTogetherShareBatches() {
-        assertThat(sizesOfBatchesDueNow(withDeadlinesTakingMicros(1))).containsExactly(RUNS_PER_BATCH, RUNS_PER_BATCH, ROWS - 2 * RUNS_PER_BATCH);
+        assertThat(sizesOfBatchesDueNow(withDeadlinesTakingMicros(1)))
+                .containsExactly(RUNS_PER_BATCH, RUNS_PER_BATCH, ROWS - 2 * RUNS_PER_BATCH);
         assertThat(handled).isEqualTo(ROWS);
     }
 
@@ -130,7 +132,8 @@ final class DeadlineShareTest {
                         (tx, context) -> tx.remove(
                                 DUE, tx.scan(DUE).first().orElseThrow().getKey())));
 
-        assertThat(sizesOfBatchesDueNow(machine)).containsExactly(RUNS_PER_BATCH, RUNS_PER_BATCH, ROWS - 2 * RUNS_PER_BATCH);
+        assertThat(sizesOfBatchesDueNow(machine))
+                .containsExactly(RUNS_PER_BATCH, RUNS_PER_BATCH, ROWS - 2 * RUNS_PER_BATCH);
     }
 
     @Test
@@ -163,7 +166,8 @@ final class DeadlineShareTest {
         var machine = withDeadlinesTakingMicros(100_000);
         leader.callerLeavesAtNanos = TimeUnit.MILLISECONDS.toNanos(350);
 
-        assertThatThrownBy(() -> runBatch(machine, /* commands= */ 2, /* micros= */ 200_000)).isInstanceOf(NotDoneException.class);
+        assertThatThrownBy(() -> runBatch(machine, /* commands= */ 2, /* micros= */ 200_000))
+                .isInstanceOf(NotDoneException.class);
 
         assertThat(commandNanos).isEqualTo(TimeUnit.MILLISECONDS.toNanos(200));
     }

@@ -29,7 +29,8 @@ final class DrivenService {
         this.leader = leader;
         this.service = handlers.service();
         this.tables = tables;
-        this.machine = new TransactionalMachine<>(handlers.set(), tables.store, /* declaredVersion= */ 0, /* timeoutNanos= */ Long.MAX_VALUE);
+        this.machine = new TransactionalMachine<>(
+                handlers.set(), tables.store, /* declaredVersion= */ 0, /* timeoutNanos= */ Long.MAX_VALUE);
     }
 
     /** Evaluates and applies a batch, and returns the failures of its commands. */

@@ -161,7 +161,8 @@ final class KeyedRetriesTest {
     @Test
     void callerWithoutTheCommandsRoleDoesNotGetItsOutcome() {
         payWithFirstRelease(/* isTransactional= */ true);
-        RaftOptions guarded = options(/* isTransactional= */ true, FIRST.requireRole(AccessRole.ADMIN, Pay.class), Pay.class)
+        RaftOptions guarded = options(
+                        /* isTransactional= */ true, FIRST.requireRole(AccessRole.ADMIN, Pay.class), Pay.class)
                 .authorizer((principal, role, group, machine) -> role != AccessRole.ADMIN);
 
         try (Member member = guarded.resume("127.0.0.1:0");

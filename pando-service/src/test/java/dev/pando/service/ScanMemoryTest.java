@@ -70,7 +70,8 @@ final class ScanMemoryTest {
             assertThatIllegalStateException().isThrownBy(collect::run).withMessageContainingAll("limit()", "iterate");
         }
         assertThat(all.limit(500).toMap()).hasSize(500);
-        assertThat(all.stream().filter(row -> row.getValue().length() == TEXT_LENGTH)).hasSize(TEXT_COUNT);
+        assertThat(all.stream().filter(row -> row.getValue().length() == TEXT_LENGTH))
+                .hasSize(TEXT_COUNT);
     }
 
     @Test

@@ -230,7 +230,10 @@ final class OutsideEditTest {
     @Test
     void driverSubmitsNoTransactionAfterAFileEdit() throws Exception {
         try (RecordedDatabase db = new RecordedDatabase(watched(), "data.db", DatabaseOptions.DEFAULT)) {
-            Recording draft = db.record(new TestAttempt(0), new Recording.State(/* hasForeignKeys= */ true, /* settings= */ 0, /* lastRowId= */ 0, /* changedRows= */ 0));
+            Recording draft = db.record(
+                    new TestAttempt(0),
+                    new Recording.State(
+                            /* hasForeignKeys= */ true, /* settings= */ 0, /* lastRowId= */ 0, /* changedRows= */ 0));
             FileEdit.OVERWRITE.applyTo(liveFile());
 
             assertThatThrownBy(() -> draft.finish(0)).hasMessageContaining("Another program has changed");

@@ -227,7 +227,9 @@ final class TypedJsonTest {
 
         byte[] logged = request.encode(request.decodeTyped(bytesOf(json), /* isRounded= */ false));
 
-        assertThat(request.encode(request.decode(logged, EXACT_TREES_LEVEL))).asString(UTF_8).contains(expected.replace('`', '"'));
+        assertThat(request.encode(request.decode(logged, EXACT_TREES_LEVEL)))
+                .asString(UTF_8)
+                .contains(expected.replace('`', '"'));
     }
 
     @Test
@@ -235,9 +237,11 @@ final class TypedJsonTest {
         RequestJson request = jsonOf("Free");
         byte[] precise = bytesOf("{`data`: 1.234567890123456789}");
 
-        assertThat(((Free) request.decode(precise, EXACT_TREES_LEVEL - 1)).data.isDouble()).isTrue();
+        assertThat(((Free) request.decode(precise, EXACT_TREES_LEVEL - 1)).data.isDouble())
+                .isTrue();
         assertThatThrownBy(() -> request.decodeTyped(precise, /* isRounded= */ true))
                 .hasMessageContaining("'data' has a number with more digits");
-        assertThat(request.decodeTyped(bytesOf("{`data`: 19.90}"), /* isRounded= */ true)).isNotNull();
+        assertThat(request.decodeTyped(bytesOf("{`data`: 19.90}"), /* isRounded= */ true))
+                .isNotNull();
     }
 }

@@ -107,7 +107,8 @@ final class OverloadTest extends EvaluationScenario {
         assertThat(steadyState.stream().filter(call -> call.hasSucceededWithin(TIMEOUT_MS)))
                 .hasSizeGreaterThan(80); // of the 100 that fit into five seconds
         assertThat(steadyState).allSatisfy(call -> assertThat(call.tookMs).isBetween(0L, TIMEOUT_MS));
-        List<Call> failed = steadyState.stream().filter(call -> call.failure != null).toList();
+        List<Call> failed =
+                steadyState.stream().filter(call -> call.failure != null).toList();
         assertThat(failed).allSatisfy(call -> assertThat(call.failure).isInstanceOf(NotDoneException.class));
         assertThat(failed.stream().mapToLong(call -> call.tookMs).average().orElseThrow())
                 .isLessThan(TIMEOUT_MS / 5.0);
@@ -232,11 +233,12 @@ final class OverloadTest extends EvaluationScenario {
             staying.get(0).timed.allowReordering();
         });
 
-        List<Call> steadyState = offer(/* perSecond= */ 100, () -> {
-            Call call = call(route, "work", 30_000);
-            call.timed.allowReordering();
-            cluster.schedule(TIMEOUT_MS, call.timed::giveUp);
-        });
+        List<Call> steadyState = offer(
+                /* perSecond= */ 100, () -> {
+                    Call call = call(route, "work", 30_000);
+                    call.timed.allowReordering();
+                    cluster.schedule(TIMEOUT_MS, call.timed::giveUp);
+                });
 
         assertThat(steadyState.stream().filter(call -> call.hasSucceededWithin(TIMEOUT_MS)))
                 .hasSizeGreaterThan(80); // of the 100 that fit into five seconds

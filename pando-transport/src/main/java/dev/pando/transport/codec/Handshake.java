@@ -189,7 +189,8 @@ public final class Handshake {
         boolean isBelowBaseline = rejection.code() == Verdict.Code.LEVEL
                 && hello.minLevel() == ProtocolLevel.BASELINE
                 && rejection.reason().endsWith(UPGRADE_THE_OLDER);
-        String remedy = hello.isOfMember() ? UPGRADE_REMEDY : "Use a client of Pando 0.7 until the cluster is upgraded.";
+        String remedy =
+                hello.isOfMember() ? UPGRADE_REMEDY : "Use a client of Pando 0.7 until the cluster is upgraded.";
         return isBelowBaseline ? new Verdict.Refusal(Verdict.Code.LEVEL, rejection.reason() + " " + remedy) : rejection;
     }
 

@@ -309,8 +309,9 @@ final class BadInputTest {
                 RawPeer peer = RawPeer.connect(server.port())) {
             peer.send(Handshake.encode(new Hello(8, 9, ClusterId.UNKNOWN, null, null, 0, 0, 0, "", Descent.NONE)));
             assertThat(new String(peer.receiveUntilClosed(), StandardCharsets.UTF_8))
-                    .endsWith("The member supports protocol levels 6 to 7, but the connecting side supports levels 8 to"
-                            + " 9. Upgrade the member, and raise or unset its maxProtocolLevel (--max-protocol-level).");
+                    .endsWith(
+                            "The member supports protocol levels 6 to 7, but the connecting side supports levels 8 to"
+                                    + " 9. Upgrade the member, and raise or unset its maxProtocolLevel (--max-protocol-level).");
             server.assertHealthyClientIsServed();
         }
     }

@@ -134,7 +134,8 @@ final class ApplicationSettingsTest {
     @Test
     void handlersConnectionCanBeMadeReadOnlyUntilTheHandlerReturns() throws Exception {
         Sqlite database = Sqlite.schema("").propertiesOf("jdbc:sqlite:old.db?jdbc.explicit_readonly=true");
-        try (RecordedPair pair = new RecordedPair(dir, "CREATE TABLE t (v)", SqlFunctions.optionsOf(database), /* protocolLevel= */ 7)) {
+        try (RecordedPair pair =
+                new RecordedPair(dir, "CREATE TABLE t (v)", SqlFunctions.optionsOf(database), /* protocolLevel= */ 7)) {
             pair.evaluate(db -> {
                 db.setReadOnly(true);
                 RecordedFixture.fails(db, "INSERT INTO t VALUES (1)", "jdbc.explicit_readonly");

@@ -89,10 +89,13 @@ final class ForeignKeyPragmasTest {
     @MethodSource("changingStatements")
     void handlerFailsIfItsPragmaWouldChangeTheOutcome(String script) throws Exception {
         for (boolean enforcesKeys : List.of(true, false)) {
-            try (MigratingStore db = new MigratingStore(dir.resolve("" + enforcesKeys), declared(enforcesKeys)).migrate()) {
+            try (MigratingStore db =
+                    new MigratingStore(dir.resolve("" + enforcesKeys), declared(enforcesKeys)).migrate()) {
                 EffectStore.Update<Connection> handler = connection -> {
                     try {
-                        connection.createStatement().executeUpdate("PRAGMA foreign_keys = " + !enforcesKeys + ";" + script);
+                        connection
+                                .createStatement()
+                                .executeUpdate("PRAGMA foreign_keys = " + !enforcesKeys + ";" + script);
                     } catch (SQLException | RuntimeException e) {
                         // A handler cannot hide the difference.
                     }
@@ -122,7 +125,8 @@ final class ForeignKeyPragmasTest {
     void handlerWhosePragmaChangesNoOutcomeSucceeds(String template) throws Exception {
         for (boolean enforcesKeys : List.of(true, false)) {
             String script = template.replace("OTHER", "" + !enforcesKeys).replace("SAME", "" + enforcesKeys);
-            try (MigratingStore db = new MigratingStore(dir.resolve("" + enforcesKeys), declared(enforcesKeys)).migrate()) {
+            try (MigratingStore db =
+                    new MigratingStore(dir.resolve("" + enforcesKeys), declared(enforcesKeys)).migrate()) {
                 db.command(script.split(";"));
 
                 assertThat(rowsOf(db)).isEqualTo(onPlainSqlite(enforcesKeys, script));
@@ -158,7 +162,8 @@ final class ForeignKeyPragmasTest {
         for (boolean enforcesKeys : List.of(true, false)) {
             Sqlite.Migration code = connection -> connection.createStatement().executeUpdate(script);
             for (Sqlite database : List.of(
-                    declared(enforcesKeys).migration(1, script), declared(enforcesKeys).migration(1, code))) {
+                    declared(enforcesKeys).migration(1, script),
+                    declared(enforcesKeys).migration(1, code))) {
                 try (MigratingStore db = new MigratingStore(Files.createTempDirectory(dir, ""), database).migrate()) {
                     assertThat(rowsOf(db)).isEqualTo(onPlainSqlite(enforcesKeys, script));
                 }
@@ -178,14 +183,16 @@ final class ForeignKeyPragmasTest {
                 REBUILD + "; REPLACE INTO p VALUES (1, 'x')"
             })
     void migrationFailsIfNeitherSettingGivesItsOutcome(String script) throws Exception {
-        try (MigratingStore db = new MigratingStore(dir, declared(/* enforcesKeys= */ true).migration(1, script))) {
+        try (MigratingStore db =
+                new MigratingStore(dir, declared(/* enforcesKeys= */ true).migration(1, script))) {
             assertThatThrownBy(db::migrate).hasMessageContainingAll("Migration 1", "needs foreign keys on");
         }
     }
 
     @Test
     void migrationThatAddsARowWithoutAParentFails() throws Exception {
-        try (MigratingStore db = new MigratingStore(dir, declared(/* enforcesKeys= */ true).migration(1, "INSERT INTO d VALUES (9)"))) {
+        try (MigratingStore db =
+                new MigratingStore(dir, declared(/* enforcesKeys= */ true).migration(1, "INSERT INTO d VALUES (9)"))) {
             assertThatThrownBy(db::migrate).hasMessageContaining("violates a foreign key of [d]");
         }
     }

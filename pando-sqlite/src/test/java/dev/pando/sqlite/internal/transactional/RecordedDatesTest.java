@@ -48,7 +48,8 @@ final class RecordedDatesTest {
             leader.log.forEach(other::apply);
 
             assertThat(other.store.objection()).contains(MISMATCH);
-            assertThat(other.store.upkeep(Integer.MAX_VALUE, /* protocolLevel= */ 7)).isEmpty();
+            assertThat(other.store.upkeep(Integer.MAX_VALUE, /* protocolLevel= */ 7))
+                    .isEmpty();
             assertThatThrownBy(() -> other.command("DELETE FROM t")).hasMessageContaining(MISMATCH);
             assertThatThrownBy(() -> other.query("SELECT * FROM t")).hasMessageContaining(MISMATCH);
             assertThatThrownBy(other::step).hasMessageContaining(MISMATCH);
@@ -66,7 +67,8 @@ final class RecordedDatesTest {
         }
         try (MigratingStore revised = open("a", with("date_revision=1").migration(1, "UPDATE t SET v = 0"))) {
             assertThat(revised.store.objection()).isNull();
-            assertThat(lead(revised).store.upkeep(Integer.MAX_VALUE, /* protocolLevel= */ 7)).isEmpty();
+            assertThat(lead(revised).store.upkeep(Integer.MAX_VALUE, /* protocolLevel= */ 7))
+                    .isEmpty();
         }
         try (MigratingStore former = open("a", with("date_class=TEXT"))) {
             assertThat(former.store.objection()).contains("with date_class=INTEGER", "date_revision=2");
@@ -100,7 +102,8 @@ final class RecordedDatesTest {
     @Test
     void level6HasNoRecord() throws Exception {
         try (MigratingStore leader = open("a", with("date_class=TEXT")).migrate()) {
-            assertThat(leader.store.upkeep(Integer.MAX_VALUE, /* protocolLevel= */ 6)).isEmpty();
+            assertThat(leader.store.upkeep(Integer.MAX_VALUE, /* protocolLevel= */ 6))
+                    .isEmpty();
         }
     }
 

@@ -86,7 +86,8 @@ final class RenamedTablesTest {
     }
 
     private static byte[] withChecksum(Changes changes, String sql, int value) {
-        changes.add(new Write(sql, List.of(), 0, null, Inputs.forReplay(), 1, new RowChecksum(value, /* isSampled= */ false)));
+        changes.add(new Write(
+                sql, List.of(), 0, null, Inputs.forReplay(), 1, new RowChecksum(value, /* isSampled= */ false)));
         return changes.toBytes();
     }
 
@@ -104,7 +105,8 @@ final class RenamedTablesTest {
     void theLastReleasesWriteAfterAReuseIsReplayedWhateverItsVersionOfSqlite() throws Exception {
         try (MigratingStore store = open()) {
             store.command(ARCHIVE);
-            store.apply(unreported(new Changes(/* hasForeignKeys= */ true, new SqlCode("3.0.0", /* hasExtensions= */ true)), INSERT));
+            store.apply(unreported(
+                    new Changes(/* hasForeignKeys= */ true, new SqlCode("3.0.0", /* hasExtensions= */ true)), INSERT));
 
             assertThat(store.query("SELECT * FROM a")).isEqualTo("7|8");
         }
@@ -140,7 +142,10 @@ final class RenamedTablesTest {
             store.command(ARCHIVE);
 
             assertDisputed(store, unreported(Changes.dated(/* hasForeignKeys= */ true, codeOf(store)), INSERT));
-            assertDisputed(store, unreported(new Changes(/* hasForeignKeys= */ true, codeOf(store)), "INSERT INTO plain VALUES (1, 2)"));
+            assertDisputed(
+                    store,
+                    unreported(
+                            new Changes(/* hasForeignKeys= */ true, codeOf(store)), "INSERT INTO plain VALUES (1, 2)"));
         }
     }
 

@@ -44,7 +44,10 @@ final class StatementDatesTest {
 
     private void begin(int protocolLevel) {
         attempt.protocolLevel = protocolLevel;
-        recording = pair.leader.record(attempt, new Recording.State(/* hasForeignKeys= */ true, /* settings= */ 0, /* lastRowId= */ 0, /* changedRows= */ 0));
+        recording = pair.leader.record(
+                attempt,
+                new Recording.State(
+                        /* hasForeignKeys= */ true, /* settings= */ 0, /* lastRowId= */ 0, /* changedRows= */ 0));
     }
 
     private String runAt(int second, String sql) throws Exception {
