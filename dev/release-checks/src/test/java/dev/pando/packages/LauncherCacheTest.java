@@ -32,14 +32,13 @@ final class LauncherCacheTest {
      */
     private static final String JAVA = """
             #!/bin/sh
-            case $* in *Training) [ -z "${GATE:-}" ] || cat "$GATE" ;; *' lock') env ;; esac
+            case $* in *Training*) [ -z "${GATE:-}" ] || cat "$GATE" ;; *' lock') env ;; esac
             case $* in *Training*) echo "$*" >"$JAVA_HOME/training" ;; esac
             for word; do
               case $word in
-                -XX:DumpLoadedClassList=loaded | -XX:AOTMode=record) echo >loaded && echo trained >>"$JAVA_HOME/runs" ;;
-                -XX:SharedArchiveFile=archive | -XX:AOTCache=archive) echo classes >archive && [ -z "${FAIL:-}" ] || exit ;;
-                -XX:SharedArchiveFile=*) echo shares ;;
-                -XX:AOTCache=*) echo aot ;;
+                -XX:AOTMode=record) echo trained >>"$JAVA_HOME/runs" ;;
+                -XX:AOTCache=archive) echo classes >archive && [ -z "${FAIL:-}" ] || exit ;;
+                -XX:AOTCache=*) echo shares ;;
               esac
             done
             """;
@@ -143,17 +142,8 @@ final class LauncherCacheTest {
     }
 
     @Test
-    void java25GetsAnAotCache() throws Exception {
-        assertThat(run("echo 'JAVA_VERSION=\"25.0.1\"' >release; pando get; pando run"))
-                .isEqualTo("aot");
-    }
-
-    @Test
-    void onlyAnInstallOnJava25TrainsMethodProfiles() throws Exception {
-        assertThat(run("PANDO_CDS=install pando get; cat training"))
-                .contains("TieredStopAtLevel=1")
-                .endsWith("Training");
-        assertThat(run("echo 'JAVA_VERSION=\"25.0.1\"' >release; rm -r cds-*; pando get; cat training"))
+    void onlyAnInstallTrainsMethodProfiles() throws Exception {
+        assertThat(run("pando get; cat training"))
                 .contains("TieredStopAtLevel=1")
                 .endsWith("Training classes");
         assertThat(run("PANDO_CDS=install pando get; cat training"))
