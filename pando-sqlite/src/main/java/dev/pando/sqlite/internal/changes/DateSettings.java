@@ -8,14 +8,14 @@ import java.util.TimeZone;
 import java.util.TreeMap;
 
 /**
- * The properties with which sqlite-jdbc turns dates into stored values. The encoded form is a change in the log, and
- * also the record that results from it. Immutable.
+ * The properties with which sqlite-jdbc turns dates into stored values. The leader replicates the encoded form through
+ * the log, and each member stores the same bytes as the cluster's settings. Immutable.
  *
- * @param zone the JVM's time zone, in which dates are written as text; empty for the other classes
+ * @param zone the JVM's time zone, in which dates are written as text; empty unless {@code dateClass} is TEXT
  * @param revision the application raises it to replace the settings that its cluster has recorded
  */
 public record DateSettings(String dateClass, String precision, String pattern, String zone, int revision) {
-    /** The first byte, which follows those of {@link Changes}. From protocol level 7 on. */
+    /** The first encoded byte, which differs from the formats of {@link Changes}. Needs protocol level 7. */
     public static final byte FORMAT = 6;
 
     /** The defaults of sqlite-jdbc. */

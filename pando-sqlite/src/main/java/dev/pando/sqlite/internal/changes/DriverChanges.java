@@ -4,16 +4,16 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The changes of an effect of Pando's driver: the write lock afterwards, and perhaps a transaction.
+ * What the leader replicates for Pando's JDBC driver: the new state of the write lock, and perhaps a transaction.
  *
  * @param lock the encoded state of the lock
- * @param tag the value that names the transaction's commit
- * @param dateMs the time that the clock shows to each write without a date of its own
+ * @param tag the unique value that identifies the transaction's commit
+ * @param dateMs the current time as SQL sees it, in each write that has recorded no time of its own
  * @param statements as {@link Changes} encodes them; empty if only the lock has changed
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record DriverChanges(byte[] lock, long tag, long dateMs, byte[] statements) {
-    /** The first byte, which follows those of {@link Changes}. */
+    /** The first encoded byte, which differs from the formats of {@link Changes}. */
     public static final byte FORMAT = 4;
 
     public byte[] encode() {

@@ -9,8 +9,8 @@ import org.sqlite.SQLiteConfig;
 /**
  * How an application has configured its database. Immutable.
  *
- * @param enforcesForeignKeys whether this release evaluates commands with foreign keys on. Applied changes bring their
- *     own setting
+ * @param enforcesForeignKeys whether this member, as the leader, runs commands with foreign keys on. A member that
+ *     applies replicated changes uses the setting recorded in them
  * @param settings the bits of each {@link Setting} that is on when a handler starts
  * @param enforcesReadOnly whether a connection rejects writes after {@code setReadOnly(true)}
  */
@@ -44,7 +44,7 @@ public record DatabaseOptions(
         return new DatabaseOptions(enforcesForeignKeys, settings, enforcesReadOnly, dates, changed);
     }
 
-    /** Returns a new configuration of the driver, with the {@link #dates}. */
+    /** Returns a new configuration of sqlite-jdbc, with the {@link #dates} and the given properties. */
     public SQLiteConfig newConfig(Map<String, String> others) {
         Properties properties = new Properties();
         properties.putAll(dates.properties());

@@ -12,7 +12,7 @@ import org.sqlite.SQLiteException;
 
 /** Finds out whether the disk of a database is full. Thread-safe. */
 public final class DiskSpace {
-    /** The member, too, counts a disk with less free space as full. */
+    /** A disk with less free space counts as full, as it does for the rest of the member. */
     private static final long RESERVE_BYTES = 1 << 20;
 
     private static final int PROBE_BYTES = 64 << 10;

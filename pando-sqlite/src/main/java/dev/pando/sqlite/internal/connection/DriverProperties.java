@@ -41,7 +41,7 @@ public final class DriverProperties {
         }
         DatabaseOptions options = base.with(datesOf(properties, base.dates()));
         for (Map.Entry<String, String> property : properties.entrySet()) {
-            options = switched(property.getKey(), SettingRule.isOn(unquoted(property.getValue())), options);
+            options = withSwitch(property.getKey(), SettingRule.isOn(unquoted(property.getValue())), options);
         }
         return options;
     }
@@ -76,7 +76,7 @@ public final class DriverProperties {
         };
     }
 
-    private static DatabaseOptions switched(String name, boolean isOn, DatabaseOptions options) {
+    private static DatabaseOptions withSwitch(String name, boolean isOn, DatabaseOptions options) {
         return switch (name) {
             case "foreign_keys" -> options.withForeignKeys(isOn);
             case "recursive_triggers" -> options.withSetting(Setting.RECURSIVE_TRIGGERS, isOn);
@@ -99,7 +99,7 @@ public final class DriverProperties {
                 Integer.parseInt(properties.getOrDefault(DateSettings.REVISION, Integer.toString(base.revision()))));
     }
 
-    /** The driver puts the value of a pragma into SQL, so that value may be a string literal. */
+    /** Removes the quotes around a value. They are valid because sqlite-jdbc puts a pragma's value into SQL. */
     private static String unquoted(String value) {
         return value.replaceFirst("^(['\"])(.*)\\1$", "$2");
     }

@@ -11,18 +11,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Protects a live database from other programs, whose changes would be missing from the log. Thread-safe.
+ * Protects a live database from <i>edits</i>: changes by other programs, which the Raft log would lack. Thread-safe.
  *
  * <p>The file is read-only while the store is open, so an ordinary tool can read it, but refuses to change it. The
  * superuser ignores permissions, so this class also counts the store's own commits, and compares that number with
- * SQLite's count of all commits. {@code PRAGMA data_version} would not do: a reader cannot tell whose commit has changed
- * it, and it also changes after a failed write.
+ * SQLite's count of all commits. {@code PRAGMA data_version} would not do: a reader cannot tell whose commit has
+ * changed it, and it also changes after a failed write.
  *
- * <p>A program such as {@code cp} or {@code mv} bypasses SQLite. The store writes to the database file only when it moves
- * the write-ahead log there, so this class compares the file with its {@link FileStamp} after the last move.
+ * <p>A program such as {@code cp} bypasses SQLite. The store writes to the file only in a <i>move</i> (a WAL
+ * checkpoint), so this class compares the file with its {@link FileStamp} after the last move.
  */
 final class EditGuard {
-    /** An idle store has no call that would notice an edit. This executor uses the JDK's shared timer thread. */
+    /** Schedules the next check on the JDK's shared timer thread, so that an idle store also notices an edit. */
     private static final Executor NEXT_POLL = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
 
     final Path file;
@@ -44,13 +44,13 @@ final class EditGuard {
     /** The number of threads that are moving the write-ahead log into the database file. */
     private int movers;
 
-    /** What a check looks for. Each scope includes the earlier ones. Those after the first cost three more system calls each. */
+    /** What a check looks for. Each scope includes the earlier ones, and all but the first add three system calls. */
     enum Scope {
         /** Commits through SQLite. */
         COMMITS,
         /** Writes to the files, which the open connections may have read. */
         CONTENT,
-        /** Deleted, replaced or shortened companion files. */
+        /** A deleted or replaced {@code -wal} or {@code -shm} file, or a truncated {@code -wal} file. */
         ALL
     }
 
@@ -147,7 +147,7 @@ final class EditGuard {
         examine(this::renewStamp);
     }
 
-    /** Returns whether the file was replaced, which no move does. */
+    /** Updates {@link #stamp} after a move. Returns true if the file was replaced instead, which is an edit. */
     private boolean renewStamp() throws IOException {
         FileStamp current = FileStamp.of(file);
         if (!current.isSameFileAs(stamp)) {
@@ -160,7 +160,7 @@ final class EditGuard {
         return false;
     }
 
-    /** Returns whether another program has made an edit. If not, no transaction has seen one within that scope. */
+    /** Returns whether an edit has been found. If not, no transaction has seen an edit of the kinds in the scope. */
     synchronized boolean isEdited(Scope scope) {
         compare(scope);
         return state == State.EDITED;
@@ -178,7 +178,7 @@ final class EditGuard {
     private boolean hasForeignCommit() throws IOException {
         int count = readCount();
         if (!isOwn(count)) {
-            count = readCount(); // a commit can tear one reading
+            count = readCount(); // a concurrent commit may have torn the first read
         }
         return !isOwn(count);
     }

@@ -84,7 +84,7 @@ public record Extensions(Map<String, Declared> functions, Map<String, Comparator
         }
     }
 
-    /** SQLite cannot fail a comparison, so the link remembers an exception until the statement returns. */
+    /** SQLite cannot fail a comparison, so the {@link Link} keeps an exception until the statement returns. */
     private static final class Comparison extends Collation {
         private final Link link;
         private final String name;

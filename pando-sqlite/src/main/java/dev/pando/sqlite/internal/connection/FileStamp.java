@@ -20,8 +20,8 @@ record FileStamp(Path file, @Nullable Object identity, long bytes, FileTime modi
     }
 
     /**
-     * Returns a stamp that even a write in the same tick of the file system's clock changes, by setting the file's time
-     * back a little. NIO's method would open and close the file, which releases the process's POSIX locks on it.
+     * Sets the file's time back by 1 ms and returns the new stamp, so that even a write in the same clock tick shows.
+     * It avoids NIO's setter, which opens and closes the file, and so releases the process's POSIX locks on it.
      */
     FileStamp backdated() throws IOException {
         boolean unused = file.toFile().setLastModified(Math.max(0, modified.toMillis() - 1));

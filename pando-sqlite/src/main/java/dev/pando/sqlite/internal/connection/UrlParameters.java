@@ -6,12 +6,12 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Reads the settings in a JDBC URL and in its properties, so that none hides or replaces another. Stateless. */
+/** Reads the settings in a JDBC URL and its properties, and rejects wrong separators and conflicts. Stateless. */
 public final class UrlParameters {
     /** Finds what looks like the start of another parameter within a value. */
     private static final Pattern WRONG_SEPARATOR = Pattern.compile("[?;]|[,:#\\s][\\w.-]+=");
 
-    /** The values that are case-sensitive are paths and date patterns, and never one of these words. */
+    /** The values that are compared without case. Others may be paths or date patterns, whose case matters. */
     private static final Pattern KEYWORD = Pattern.compile("(?i)true|false|on|off|integer|text|real|wal|normal|full");
 
     private UrlParameters() {}

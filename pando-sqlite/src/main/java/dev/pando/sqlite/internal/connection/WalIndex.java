@@ -32,7 +32,7 @@ final class WalIndex implements AutoCloseable {
     /** Stays open as long as the connections, because closing it releases the process's POSIX locks on the index. */
     private final RandomAccessFile index;
 
-    /** The header in memory, where reading it costs no system call. Null on Windows, which deletes no mapped file. */
+    /** The mapped header, whose reads cost no system call. Null on Windows, which cannot delete a mapped file. */
     private final @Nullable ByteBuffer mapped;
 
     private final RandomAccessFile log;
@@ -81,7 +81,7 @@ final class WalIndex implements AutoCloseable {
         return header.getInt(FRAME_COUNT_OFFSET);
     }
 
-    /** Returns whether the log was emptied or overwritten. That stays visible after the store has appended to it. */
+    /** Returns whether another program has emptied or overwritten the log, even if the store has appended since. */
     boolean hasForeignLog() throws IOException {
         if (frames() == 0) {
             return false;
@@ -100,7 +100,7 @@ final class WalIndex implements AutoCloseable {
         return frames() > 0 && log.length() < neededBytes && isStillCurrent();
     }
 
-    /** SQLite changes the index before it restarts the log, which another thread may have done since the last read. */
+    /** Returns whether the last read is consistent and current. Another thread may have restarted the log since. */
     private boolean isStillCurrent() throws IOException {
         byte[] earlier = header.array().clone();
         read();

@@ -10,9 +10,9 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents {@link Rows} as the driver presents a result that it streams. The current row is bound to the <i>echo</i>, a
- * {@code SELECT} of parameters, so that the driver's own code converts and describes the values. This class adds what a
- * parameter cannot carry: the columns' declarations, and the stored bytes of a text. One thread uses it at a time.
+ * Presents buffered {@link Rows} as a result set of sqlite-jdbc (the driver). The current row is bound to the
+ * <i>echo</i>, a {@code SELECT ?, ?, ...}, so that the driver's own code converts and describes the values. This class
+ * adds what a parameter cannot carry: the columns' declarations, and a text's stored bytes. Not thread-safe.
  */
 @SuppressWarnings("unchecked") // the driver implements getObject(int, Map) with a raw type
 final class BufferedResult extends DescribedColumns {

@@ -5,8 +5,8 @@ import org.sqlite.core.CoreStatement;
 import org.sqlite.jdbc4.JDBC4ResultSet;
 
 /**
- * The driver's description of a statement's columns, which needs no open result. It counts the columns itself, because
- * the driver's field for that differs between its versions. One thread uses it at a time.
+ * Describes a statement's columns as sqlite-jdbc (the driver) does, but without an open result. It keeps its own column
+ * count, because the driver's field for that differs between versions. One thread uses it at a time.
  */
 @SuppressWarnings("unchecked") // the driver implements getObject(int, Map) with a raw type
 class DescribedColumns extends JDBC4ResultSet {

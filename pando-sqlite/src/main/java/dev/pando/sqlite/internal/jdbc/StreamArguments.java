@@ -9,15 +9,15 @@ import java.lang.reflect.Method;
 import java.sql.SQLException;
 
 /**
- * Reads a parameter's stream before the driver does. A stream may block permanently, as one from a socket can, and a
- * handler cannot be abandoned while it is in the driver. Stateless.
+ * Buffers the stream that a handler passes to a setter such as {@code setBinaryStream}. A stream may block forever, and
+ * Pando cannot abandon a stuck handler while that handler is inside sqlite-jdbc. Stateless.
  */
 final class StreamArguments {
     private static final int CHUNK_CHARS = 8_192;
 
     private StreamArguments() {}
 
-    /** Returns the arguments, with a copy in the place of a stream. The driver supports only those with an int length. */
+    /** Returns the arguments with any stream buffered. Only setters with an int length work in sqlite-jdbc. */
     static Object[] readAhead(Method method, Object[] arguments) throws SQLException {
         boolean isStreamSetter = arguments.length == 3 && method.getName().endsWith("Stream");
         if (!isStreamSetter || !(arguments[2] instanceof Integer length) || length < 0) {

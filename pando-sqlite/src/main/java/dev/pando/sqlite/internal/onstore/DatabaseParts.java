@@ -9,7 +9,7 @@ import dev.pando.sqlite.internal.query.Readers;
 import java.nio.file.Path;
 import java.util.NavigableMap;
 
-/** The parts that work on one database file of an {@code onStore} service. Used on the state machine thread. */
+/** Opens and owns the components of one database file of an {@code onStore} service. State machine thread only. */
 final class DatabaseParts implements AutoCloseable {
     final Writer writer;
     final Readers readers;

@@ -14,11 +14,11 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Reads one page of a table. A position holds a row's key, so changes between two pages make none skip or repeat a row. A
- * view has no key, and its positions count rows. Runs on a query thread.
+ * Reads one page of a table for a {@link Browse} request. The <i>position</i> at which a page starts is a row's key, so
+ * concurrent writes make no page skip or repeat a row. In a view, it is a row count. Runs on a query thread.
  */
 final class TableRows {
-    private static final String KEYED = "k";
+    private static final String KEY_MARKER = "k";
 
     private final Link link;
     private final Browse request;
@@ -34,33 +34,33 @@ final class TableRows {
 
     RowPage read() throws SQLException {
         List<String> primaryKey = columns("WHERE pk > 0 ORDER BY pk");
-        List<String> order = order();
-        restrictTo(primaryKey.isEmpty() ? order : primaryKey);
-        return order.isEmpty() ? readCounted() : readKeyed(order);
+        List<String> order = uniqueOrder();
+        restrictToPrefix(primaryKey.isEmpty() ? order : primaryKey);
+        return order.isEmpty() ? readByOffset() : readByKey(order);
     }
 
     private List<String> columns(String clauses) throws SQLException {
         return link.query(
-                "SELECT name FROM pragma_table_xinfo(" + literal() + ") " + clauses,
+                "SELECT name FROM pragma_table_xinfo(" + tableLiteral() + ") " + clauses,
                 row -> SqlText.quote(row.getString(1)));
     }
 
-    private String literal() {
+    private String tableLiteral() {
         return "'" + table.replace("'", "''") + "'";
     }
 
-    /** Returns the columns that tell the rows apart. A primary key beside a row id may hold nulls, and so does not. */
-    private List<String> order() throws SQLException {
+    /** Returns the columns that identify a row. It prefers the row id, because a primary key beside one may be null. */
+    private List<String> uniqueOrder() throws SQLException {
         String kind = link.query(
-                        "SELECT iif(wr, 'keyed', type) FROM pragma_table_list(" + literal() + ")",
+                        "SELECT iif(wr, 'keyed', type) FROM pragma_table_list(" + tableLiteral() + ")",
                         row -> row.getString(1))
                 .get(0);
         if (kind.equals("view")) {
             return List.of();
         }
-        if (kind.equals("keyed")) { // the key's collation may differ from its column's
+        if (kind.equals("keyed")) { // WITHOUT ROWID; the key's collation may differ from its column's
             return link.query(
-                    "SELECT name, coll FROM pragma_index_xinfo(" + literal() + ") WHERE key ORDER BY seqno",
+                    "SELECT name, coll FROM pragma_index_xinfo(" + tableLiteral() + ") WHERE key ORDER BY seqno",
                     row -> SqlText.quote(row.getString(1)) + " COLLATE " + SqlText.quote(row.getString(2)));
         }
         List<String> taken = columns("");
@@ -70,8 +70,8 @@ final class TableRows {
                 .toList();
     }
 
-    /** As in tables, the last part of a prefix may be the start of a text. */
-    private void restrictTo(List<String> key) {
+    /** Selects the rows whose key starts with the request's prefix, whose last part may be the start of a text. */
+    private void restrictToPrefix(List<String> key) {
         List<String> prefix = request.prefix();
         if (prefix.size() > key.size()) {
             throw new IllegalArgumentException(
@@ -106,25 +106,25 @@ final class TableRows {
         return statement.executeQuery();
     }
 
-    private RowPage readCounted() throws SQLException {
+    private RowPage readByOffset() throws SQLException {
         if (!request.position().matches("[0-9]{0,15}")) {
             throw request.invalidPosition();
         }
         long position = request.position().isEmpty() ? 0 : Long.parseLong(request.position());
         if (!request.isBackward()) {
-            return readCounted(position, request.limit());
+            return readByOffset(position, request.limit());
         }
         // Large rows end a page early. It must then start later, to reach the position.
         int count = (int) Math.min(position, request.limit());
-        RowPage page = readCounted(position - count, count);
+        RowPage page = readByOffset(position - count, count);
         while (page.size() < count && page.hasMore()) {
             count = page.size();
-            page = readCounted(position - count, count);
+            page = readByOffset(position - count, count);
         }
         return page;
     }
 
-    private RowPage readCounted(long offset, int count) throws SQLException {
+    private RowPage readByOffset(long offset, int count) throws SQLException {
         try (PreparedStatement statement = select("*", " LIMIT -1 OFFSET " + offset)) {
             ResultSet rows = run(statement);
             RowPage page = SqlBrowser.pageOf(rows, count);
@@ -138,7 +138,7 @@ final class TableRows {
         }
     }
 
-    private RowPage readKeyed(List<String> order) throws SQLException {
+    private RowPage readByKey(List<String> order) throws SQLException {
         String key = String.join(", ", order);
         if (!request.position().isEmpty()) {
             List<String> parts = partsOf(order.size());
@@ -160,7 +160,7 @@ final class TableRows {
             boolean hasRow = rows.next();
             for (; hasRow && !page.isFull(); hasRow = rows.next()) {
                 SqlBrowser.addRow(rows, columns, page);
-                positions.add(encode(rows, columns + 1));
+                positions.add(positionOf(rows, columns + 1));
             }
             if (!positions.isEmpty()) {
                 page.link(request, positions.get(0), positions.get(positions.size() - 1), hasRow);
@@ -169,8 +169,8 @@ final class TableRows {
         }
     }
 
-    /** Encodes the current row's columns from one on. */
-    private static String encode(ResultSet rows, int first) throws SQLException {
+    /** Encodes the current row's key, which starts at the column {@code first}. A letter gives each part's type. */
+    private static String positionOf(ResultSet rows, int first) throws SQLException {
         List<String> parts = new ArrayList<>();
         for (int column = first; column <= rows.getMetaData().getColumnCount(); column++) {
             Object value = rows.getObject(column);
@@ -185,13 +185,13 @@ final class TableRows {
                 parts.add("i" + value);
             }
         }
-        return KEYED + String.join(".", parts);
+        return KEY_MARKER + String.join(".", parts);
     }
 
     private List<String> partsOf(int size) {
         List<String> parts =
-                List.of(request.position().substring(KEYED.length()).split("\\.", -1));
-        if (!request.position().startsWith(KEYED) || parts.size() != size || parts.contains("")) {
+                List.of(request.position().substring(KEY_MARKER.length()).split("\\.", -1));
+        if (!request.position().startsWith(KEY_MARKER) || parts.size() != size || parts.contains("")) {
             throw request.invalidPosition();
         }
         return parts;

@@ -15,10 +15,8 @@ import java.util.Optional;
  * Pando tunes its connections itself. Stateless.
  */
 public final class PragmaRules {
-    /** The remedy for a limit. */
     public static final String SAME_LIMITS = "All members must have SQLite's own limits, so remove it";
 
-    /** The remedy for a password or a key. */
     public static final String NO_ENCRYPTION = "Pando does not encrypt its files. Remove it, and encrypt the disk";
 
     private PragmaRules() {}

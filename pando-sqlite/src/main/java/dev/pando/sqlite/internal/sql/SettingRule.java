@@ -10,7 +10,7 @@ public interface SettingRule {
     /** Returns why a value is rejected, as the rest of a sentence that begins with the setting's name. */
     Optional<String> objectionTo(String value);
 
-    /** Returns a rule that rejects all values of this one except those that match a pattern. */
+    /** Returns a stricter rule, which also rejects each value that does not match the pattern {@code supported}. */
     default SettingRule only(String supported, String remedy) {
         return value -> objectionTo(value)
                 .or(() -> matches(supported, value)
@@ -45,7 +45,7 @@ public interface SettingRule {
         return matching("on|yes|true|off|no|false|\\d{1,2}", "true or false");
     }
 
-    /** Returns the rule for a switch whose position Pando cannot change. */
+    /** Returns the rule for a boolean setting that Pando supports with only one value. */
     static SettingRule fixedAt(boolean isOn, String remedy) {
         return value -> onOrOff()
                 .objectionTo(value)

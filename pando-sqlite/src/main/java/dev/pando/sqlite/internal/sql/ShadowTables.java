@@ -25,7 +25,7 @@ public final class ShadowTables {
 
     private ShadowTables() {}
 
-    /** Returns the suffixes of the table that a {@code CREATE VIRTUAL TABLE} creates. */
+    /** Returns the suffixes of the shadow tables that a {@code CREATE VIRTUAL TABLE} statement creates. */
     public static Set<String> suffixesOf(String definition) {
         List<String> tokens = SqlText.statements(definition).get(0);
         return switch (SqlText.nameOf(tokens.get(tokens.indexOf("USING") + 1).replace('\'', '"'))) {

@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates handlers in one transaction that never commits. If a handler's failure ends that transaction, the next
- * handler first replays the recorded changes of the earlier ones. Runs on the leader's state machine thread.
+ * Runs handlers to learn their changes, in one SQLite transaction that never commits. If a failure ends that
+ * transaction, the next handler first replays the earlier ones' changes. Runs on the leader's state machine thread.
  */
 final class EvaluationTransaction {
     private static final int STEPS_PER_LIMIT_CHECK = 1_000;
@@ -54,7 +54,7 @@ final class EvaluationTransaction {
         return isOpen;
     }
 
-    /** Returns whether the leader has decided anything in this transaction. A {@link Recording} checks itself. */
+    /** Returns whether handlers have run, so the file needs a check for edits. A {@link Recording} checks itself. */
     boolean hasUncheckedResults() {
         return hasUncheckedResults;
     }
@@ -139,7 +139,7 @@ final class EvaluationTransaction {
         keep(changes, dateMs);
     }
 
-    /** Ends what {@link #beginAlone} has begun, so that the next transaction builds on its changes. */
+    /** Ends a JDBC transaction from {@link #beginAlone}, and keeps its changes for the next one to build on. */
     void keep(byte[] changes, long dateMs) {
         recorder = null;
         endHandler();
@@ -147,7 +147,7 @@ final class EvaluationTransaction {
         isIntact = true;
     }
 
-    /** Begins a transaction that stays open until {@link #rollBack}, and returns its recorder. */
+    /** Begins a JDBC transaction, which lasts until {@link #keep} or {@link #rollBack}, and returns its recorder. */
     Recorder beginAlone(Attempt attempt, ForeignKeyCheck keyCheck) {
         requireUsable();
         return beginRecorder(attempt, keyCheck);

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.StringJoiner;
 
 /**
- * One foreign key, with what the schema can do to the rows of its parent. Used on the state machine thread.
+ * A foreign key, and how the schema's triggers and constraints may change its parent table. State machine thread only.
  *
  * @param from the child's columns
  * @param to the parent's columns
@@ -94,7 +94,7 @@ record ForeignKey(
         return mayBeReassigned || assigns(tokens, to);
     }
 
-    /** The function of the same name does not count. */
+    /** Returns whether the tokens contain the keyword {@code REPLACE}, as opposed to a call of {@code replace()}. */
     private static boolean replaces(List<String> tokens) {
         for (int i = 0; i < tokens.size(); i++) {
             boolean isCall = i + 1 < tokens.size() && tokens.get(i + 1).equals("(");
@@ -105,7 +105,7 @@ record ForeignKey(
         return false;
     }
 
-    /** Looks for a column where the target of a {@code SET} can stand, alone or in a list. */
+    /** Returns whether one of the columns, or the row id, may be the target of a {@code SET}, alone or in a list. */
     private static boolean assigns(List<String> tokens, List<String> columns) {
         int set = tokens.indexOf("SET");
         for (int i = set + 1; set >= 0 && i + 1 < tokens.size(); i++) {
@@ -120,7 +120,7 @@ record ForeignKey(
         return false;
     }
 
-    /** @param rowIds those of the written parents; empty for a table without row ids, all of whose rows then count */
+    /** Returns whether a child refers to a parent in the range of row ids, or to any parent if the range is empty. */
     boolean hasChildOf(LongSummaryStatistics rowIds, Link link) {
         StringJoiner condition = new StringJoiner(" AND ");
         for (int i = 0; i < from.size(); i++) {

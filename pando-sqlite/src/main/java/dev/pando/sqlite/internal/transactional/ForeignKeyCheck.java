@@ -23,9 +23,9 @@ import org.sqlite.SQLiteUpdateListener;
 import org.sqlite.core.Codes;
 
 /**
- * SQLite cannot switch foreign keys within a transaction, so all statements of a run have the same setting. If a
- * statement should have had the other one, this class fails the run unless that made no difference. An instance serves
- * one run, on the state machine thread.
+ * Fails a <i>run</i> of a handler, migration or JDBC transaction if a statement had the wrong {@code foreign_keys}
+ * setting, and that made a difference. SQLite cannot switch the setting within a transaction, so a pragma in a run only
+ * states what is <i>wanted</i>. An instance serves one run, on the state machine thread.
  */
 final class ForeignKeyCheck {
     private final WriteEngine engine;
@@ -186,7 +186,6 @@ final class ForeignKeyCheck {
                 .orElse(Set.of());
     }
 
-    /** Returns the number of rows without a parent in some tables. */
     long countOrphans(Set<String> tables) {
         return tables.stream()
                 .mapToLong(table -> countOrphans(engine.link, table))

@@ -12,13 +12,13 @@ import java.util.List;
  * of its connection and by the version of SQLite. Stateless.
  */
 final class Optimizer {
-    /** Returns the statements instead of running them. */
+    /** This bit of the pragma's mask makes it return its statements instead of running them. */
     private static final int DEBUG = 0x1;
 
-    /** Bounds the rows that each statement reads. */
+    /** This bit bounds the rows that each statement reads. */
     private static final int LIMIT = 0x10;
 
-    /** Considers all tables, and not only those that this connection has queried. Queries have other connections. */
+    /** This bit includes the tables that this connection has not queried. Queries run on other connections. */
     private static final int ALL_TABLES = 0x10000;
 
     private Optimizer() {}

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * state machine thread applies the record, and any thread may read it.
  */
 public final class RecordedDates {
-    /** The name sorts before those of the request keys' expiries. */
+    /** The name of the stored record. It must sort before the records that hold the expiries of request keys. */
     private static final String RECORD = "dates";
 
     private final DateSettings own;

@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps an agenda in the table {@code pando_agenda}, through a handler's own connection. Its statements are recorded like
- * the handler's, and the first write creates the table. One thread uses it.
+ * Stores a service's {@link dev.pando.service.Agenda} in the table {@code pando_agenda}, which the first write creates.
+ * It uses the handler's connection, so its writes replicate with the handler's. One thread uses it.
  */
 public final class SqlAgenda implements AgendaRows {
     public static final String TABLE = "pando_agenda";

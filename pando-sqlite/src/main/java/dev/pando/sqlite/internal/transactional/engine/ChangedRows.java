@@ -73,7 +73,7 @@ public final class ChangedRows implements SQLiteUpdateListener {
         this.link = link;
     }
 
-    /** Forgets the last statement, and tracks the next one if that is wanted. The hook slows each row several times. */
+    /** Forgets the last statement, and tracks the next if wanted. Tracking makes a write several times slower. */
     void begin(SchemaFacts facts, boolean isWanted) {
         tables.clear();
         clearHashes();

@@ -74,7 +74,7 @@ final class CommonDates {
         return position == 0 ? resultOf(function, timeMs) : format(textOf(arguments[0]), timeMs);
     }
 
-    /** Returns true only if {@code datetime} returns a text unchanged. It misses a few such texts, in order to be fast. */
+    /** Returns true only if {@code datetime} would not change the text. For speed, false for days after the 28th. */
     private static boolean isNormal(byte[] text) {
         if (text.length != LOWEST.length) {
             return false;
@@ -107,7 +107,7 @@ final class CommonDates {
         };
     }
 
-    /** Only ASCII can be common, so other characters need no decoding. A number gives an empty text. */
+    /** Returns a text argument, or "" for a number. This class handles only ASCII, so it need not decode UTF-8. */
     private static String textOf(Object argument) {
         return argument instanceof byte[] bytes ? new String(bytes, StandardCharsets.ISO_8859_1) : "";
     }

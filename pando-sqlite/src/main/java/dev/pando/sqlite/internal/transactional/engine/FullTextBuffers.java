@@ -6,9 +6,9 @@ import java.util.Collections;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes full-text indexes write what they have buffered, so that the rows which a write leaves do not depend on how a
- * member has grouped the commands into transactions. Each flush adds a segment to an index, so a series of equal inserts
- * shares one. Runs on the state machine thread.
+ * Flushes the buffers of full-text indexes at the same statements on every member. Otherwise an index's rows would
+ * depend on how a member batches commands into transactions. Each flush adds a segment to the index, so consecutive
+ * inserts with the same SQL share one flush. Runs on the state machine thread.
  */
 final class FullTextBuffers {
     private final Link link;
@@ -23,7 +23,7 @@ final class FullTextBuffers {
         link.onRollback(() -> pendingSql = null);
     }
 
-    /** Returns whether a statement inserts into a virtual table, and cannot notice a later flush. */
+    /** Returns whether a statement inserts into a virtual table, and ignores the last row id that a flush resets. */
     static boolean mayBuffer(ParsedSql sql, SchemaFacts facts) {
         return sql.kind() == ParsedSql.Kind.INSERT
                 && !Collections.disjoint(sql.names(), facts.virtualTables().keySet())

@@ -27,7 +27,7 @@ final class KeyTriggers {
     private static final String KEY_COLUMNS =
             "SELECT name, coll FROM pragma_index_xinfo(?, 'main') WHERE key ORDER BY seqno";
 
-    /** The driver allows a function 100 arguments. A table with a longer key has no triggers. */
+    /** A function has at most 100 arguments in sqlite-jdbc, and two are taken. A longer key gets no triggers. */
     private static final int MAX_KEY_COLUMNS = 98;
 
     static final String CANDIDATES = "SELECT name FROM main.sqlite_schema WHERE type = 'table' AND rootpage > 0"

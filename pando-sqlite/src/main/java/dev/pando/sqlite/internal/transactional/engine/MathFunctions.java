@@ -56,8 +56,8 @@ final class MathFunctions {
             "atn2", StrictMath::atan2,
             "log", (base, x) -> base > 1 ? StrictMath.log(x) / StrictMath.log(base) : Double.NaN);
 
-    /** The driver's additions, which it does not allow in an index. */
-    private static final Set<String> OF_DRIVER = Set.of("cot", "coth", "atn2");
+    /** The functions that sqlite-jdbc adds to SQLite's, and does not allow in an index. */
+    private static final Set<String> ADDED_BY_DRIVER = Set.of("cot", "coth", "atn2");
 
     private static final String COMPUTED = "SELECT sql FROM main.sqlite_schema o WHERE sql NOT NULL AND (type = 'index'"
             + " OR type = 'table' AND rootpage > 0"
@@ -67,10 +67,10 @@ final class MathFunctions {
     private final Link original;
 
     /** The names that the running statement may add to an index or a virtual column, in upper case. */
-    private Set<String> defined = Set.of();
+    private Set<String> namesInDdl = Set.of();
 
     /** The names that are called in the {@link #schema}'s indexes and virtual columns; null until they are needed. */
-    private @Nullable Set<String> computed;
+    private @Nullable Set<String> namesInSchema;
 
     private @Nullable SchemaFacts schema;
 
@@ -86,31 +86,31 @@ final class MathFunctions {
     }
 
     private void define(String name, int arity, DoubleBinaryOperator formula) {
-        int flags = OF_DRIVER.contains(name) ? 0 : SqlFunction.FLAG_DETERMINISTIC;
+        int flags = ADDED_BY_DRIVER.contains(name) ? 0 : SqlFunction.FLAG_DETERMINISTIC;
         new Replacement(name, formula).defineOn(link, name, arity, flags);
     }
 
-    /** Prepares for a statement, which is null for a read. */
+    /** Prepares for the next statement. {@code write} is null if that statement is a read. */
     @SuppressWarnings("ReferenceEquality") // two schemas can have equal facts
     void use(SchemaFacts current, @Nullable ParsedSql write) {
         if (schema != current) {
             schema = current;
-            computed = null;
+            namesInSchema = null;
         }
-        defined = write == null || write.isDml() || write.copiesIntoNewTable() ? Set.of() : write.names();
+        namesInDdl = write == null || write.isDml() || write.copiesIntoNewTable() ? Set.of() : write.names();
     }
 
     private boolean isComputedBySchema(String name) {
-        if (defined.contains(name)) {
+        if (namesInDdl.contains(name)) {
             return true;
         }
-        if (computed == null) {
-            computed = link.query(COMPUTED, row -> SqlText.groups(row.getString(1))).stream()
+        if (namesInSchema == null) {
+            namesInSchema = link.query(COMPUTED, row -> SqlText.groups(row.getString(1))).stream()
                     .flatMap(List::stream)
                     .map(SqlText.Group::name)
                     .collect(Collectors.toSet());
         }
-        return computed.contains(name);
+        return namesInSchema.contains(name);
     }
 
     private final class Replacement extends SqlFunction {

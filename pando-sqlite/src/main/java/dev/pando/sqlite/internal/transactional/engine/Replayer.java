@@ -62,8 +62,7 @@ public final class Replayer {
 
     private void replayChecked(Write write, long dateMs, SqlCode leader, boolean isDated) {
         RowChecksum expected = write.checksum();
-        // Finding the rows of a bulk write takes several times as long as writing them, and the same code cannot
-        // differ.
+        // A bulk write's checksum costs several times the write, so a member with the leader's SqlCode skips it.
         boolean isCompared = expected != null && (!expected.isSampled() || !leader.isSameAs(engine.code));
         WriteEngine.Outcome outcome;
         try {
@@ -85,9 +84,9 @@ public final class Replayer {
     }
 
     /**
-     * Returns whether {@link ReusedNames} explain another checksum of the write that has just run. The schema alone is
-     * weak evidence. It suffices only if the leader's code cannot have computed other rows, or if the leader's checksum
-     * covers no row, and so contradicts none.
+     * Returns whether {@link ReusedNames} may explain why the last write's checksum differs from the leader's. A schema
+     * that merely allows a reuse is weak evidence. It counts only if the leader had the same {@link SqlCode}, and so
+     * the same rows, or if the leader's checksum covers no row.
      */
     private boolean mayStemFromReusedName(SqlCode leader, @Nullable RowChecksum expected) {
         if (engine.isChecksumAmbiguous()) {

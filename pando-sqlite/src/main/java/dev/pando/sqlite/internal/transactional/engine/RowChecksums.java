@@ -20,11 +20,11 @@ import org.sqlite.core.Codes;
 import org.sqlite.core.DB;
 
 /**
- * Computes the checksum of a statement's {@link ChangedRows}, by reading those rows after the statement. The log holds
- * the result, so it must never change. Runs on the state machine thread.
+ * Computes the checksum of a statement's {@link ChangedRows}, by reading those rows after the statement. The Raft log
+ * stores checksums, so the algorithm must never change. Runs on the state machine thread.
  */
 final class RowChecksums {
-    /** A longer value counts with its length, so that changing one column never loads a large blob into the heap. */
+    /** Only the length of a longer value is hashed, so that changing one column never loads a large blob. */
     private static final int MAX_VALUE_BYTES = 1 << 20;
 
     private static final String COLUMNS = "SELECT name FROM pragma_table_xinfo(?, 'main') ORDER BY cid";
@@ -102,7 +102,7 @@ final class RowChecksums {
         String table = changedTable.substring(0, changedTable.length() - (isOfRtree ? RTREE_SUFFIX.length() : 0));
         List<String> columns = link.query(COLUMNS, row -> row.getString(1), table);
         List<String> key = KeyTriggers.keyOf(link, table).stream()
-                .map(column -> column.name() + " COLLATE " + column.collation()) // only that one can use the key
+                .map(column -> column.name() + " COLLATE " + column.collation()) // the index needs its own collation
                 .toList();
         if (key.isEmpty()) {
             key = ROW_ID_NAMES.stream()
@@ -136,7 +136,7 @@ final class RowChecksums {
         }
     }
 
-    /** Reads past JDBC, whose getters take several times as long. */
+    /** Uses sqlite-jdbc's native interface, because the JDBC getters take several times as long. */
     private static long addColumns(long keyHash, DB db, long row) throws SQLException {
         long hash = keyHash;
         int columns = db.column_count(row);
