@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** A member may restart while its earlier process holds the write lock. It must not wait for that process's lease. */
 @Tag("real-clock")
 @Tag("extended")
 final class EarlierRunTest {
@@ -25,7 +26,7 @@ final class EarlierRunTest {
         Member member = PandoDriver.start(url, Raft.options());
         try (Connection db = DriverManager.getConnection(url)) {
             rows(db, "CREATE TABLE t (v)");
-            String earlier = member.self().address() + " earlier";
+            String earlier = member.self().address() + " earlier"; // an owner is an address and the id of a run
             DriverService.Lock request = new DriverService.Lock(earlier, TimeUnit.MINUTES.toMillis(10));
             assertThat(PandoDriver.service().of(member).submit(request).holder())
                     .isEqualTo(earlier);

@@ -37,6 +37,8 @@ final class ImportExportTest {
     Path dir;
 
     private final List<String> urls = new ArrayList<>();
+
+    /** The plain SQLite file to import. Its table has the rows "a" and "b". */
     private Path old;
 
     /** Stays open, so that its commits are only in the write-ahead log. */

@@ -1,5 +1,6 @@
 package dev.pando.jdbc;
 
+import static dev.pando.jdbc.Sql.SERIALIZATION_FAILURE;
 import static dev.pando.jdbc.Sql.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,10 +21,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Interleaves the statements of transactions on three members, one at a time, with declared commands, checkpoints and
- * changes of the leader. The lease is so
- * short that each statement takes the lock from another transaction. A plain SQLite runs each committed transaction at
- * the moment of its commit, and must give the same results, which is strict serializability.
+ * Checks that transactions are strictly serializable. A plain SQLite database, the <i>model</i>, runs each committed
+ * transaction at the moment of its commit, and must give the same results.
+ *
+ * <p>The test interleaves the statements of transactions on three members, one at a time, with declared commands,
+ * checkpoints and changes of the leader. The write lock's lease is so short that each statement takes the lock from
+ * another transaction.
  */
 @Tag("slow")
 @Tag("real-clock")
@@ -54,12 +57,14 @@ final class InterleavingTest {
     private int commits;
     private int commitsAfterAnother;
     private int conflicts;
+
+    /** How often a member's state was replaced with a checkpoint, which may fail its open transactions. */
     private int replacements;
 
     private record Seen(String sql, String result) {}
 
     static int[] seeds() {
-        return Sweep.seeds(6, 1);
+        return Sweep.seeds(/* fullCount= */ 6, /* sampledCount= */ 1);
     }
 
     @ParameterizedTest
@@ -67,7 +72,7 @@ final class InterleavingTest {
     void committedTransactionsHaveTheResultsOfTheirCommitOrder(int seed, @TempDir Path dir) throws Exception {
         SplittableRandom random = new SplittableRandom(seed);
         List<Caller> callers = new ArrayList<>();
-        try (ThreeMembers cluster = new ThreeMembers(dir, "1ms");
+        try (ThreeMembers cluster = new ThreeMembers(dir, /* lease= */ "1ms");
                 Connection plain = DriverManager.getConnection("jdbc:sqlite::memory:")) {
             model = plain;
             for (int i = 0; i < 4; i++) {
@@ -154,7 +159,7 @@ final class InterleavingTest {
                     runStatement(random);
                 }
             } catch (SQLException e) {
-                assertThat(e.getSQLState()).as("%s", e).isEqualTo("40001");
+                assertThat(e.getSQLState()).as("%s", e).isEqualTo(SERIALIZATION_FAILURE);
                 assertThat(commits + replacements)
                         .as("a conflict needs another commit or a checkpoint")
                         .isGreaterThan(commitsAtStart + replacementsAtStart);

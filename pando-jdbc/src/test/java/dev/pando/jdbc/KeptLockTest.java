@@ -1,5 +1,6 @@
 package dev.pando.jdbc;
 
+import static dev.pando.jdbc.Sql.SERIALIZATION_FAILURE;
 import static dev.pando.jdbc.Sql.elsewhere;
 import static dev.pando.jdbc.Sql.failsWith;
 import static dev.pando.jdbc.Sql.rows;
@@ -21,7 +22,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs a member that keeps the write lock, or lags behind a {@link Gate}, beside one that writes. */
+/**
+ * Checks that reads and writes stay correct while a member keeps the write lock between its transactions. One member,
+ * the <i>keeper</i>, has written last, and a closed {@link Gate} can make it lag. The other member writes meanwhile.
+ */
 @Tag("slow")
 @Tag("real-clock")
 final class KeptLockTest {
@@ -34,7 +38,7 @@ final class KeptLockTest {
     private Connection keeper;
     private Connection other;
 
-    private void start(String lease) throws SQLException {
+    private void startWithLease(String lease) throws SQLException {
         cluster = new ThreeMembers(dir, lease);
         keeper = cluster.connect(1);
         other = cluster.connect(2);
@@ -55,7 +59,7 @@ final class KeptLockTest {
 
     @Test
     void memberWhoseLeaseHasPassedReadsNothingOutdated() throws Exception {
-        start("100ms");
+        startWithLease("100ms");
         rows(keeper, "UPDATE t SET v = 1");
         closeKeepersGate();
         rows(other, "UPDATE t SET v = 2");
@@ -68,12 +72,12 @@ final class KeptLockTest {
 
     @Test
     void readOnALaggingMemberWaitsUntilThatHasAppliedEveryAcknowledgedCommit() throws Exception {
-        start("100ms");
+        startWithLease("100ms");
         closeKeepersGate();
         rows(other, "UPDATE t SET v = 2");
 
         Future<String> read = untilItWaits(() -> rows(keeper, READ));
-        assertThat(rows(other, READ, READ, READ)).isEqualTo("2"); // meanwhile, the other barrier returns too
+        assertThat(rows(other, READ, READ, READ)).isEqualTo("2"); // meanwhile, the keeper's read barrier returns too
         cluster.gates.get(1).open();
 
         assertThat(read.get()).isEqualTo("2");
@@ -82,7 +86,7 @@ final class KeptLockTest {
     /** A member whose clock has stood still believes in a lease that has passed. */
     @Test
     void readUnderALockThatWasLostWithinItsLeaseNeverCommits() throws Exception {
-        start("10m");
+        startWithLease("10m");
         ServiceClient service = SqlService.SERVICE.of(cluster.memberAt(2));
         try (Connection before = cluster.connect(1)) {
             rows(before, "BEGIN IMMEDIATE");
@@ -97,13 +101,13 @@ final class KeptLockTest {
 
         cluster.gates.get(1).open();
 
-        failsWith("40001", () -> rows(keeper, "COMMIT"));
+        failsWith(SERIALIZATION_FAILURE, () -> rows(keeper, "COMMIT"));
     }
 
     /** Preparing a statement renews the lease, and so takes the free lock again. */
     @Test
     void readerThatHasStalledOnAKeptLockStillEnds() throws Exception {
-        start("400ms");
+        startWithLease("400ms");
         ServiceClient service = SqlService.SERVICE.of(cluster.memberAt(1));
         rows(keeper, "UPDATE t SET v = 1", "BEGIN", READ);
         rows(other, "CREATE TABLE unrelated (v)");
@@ -115,7 +119,7 @@ final class KeptLockTest {
 
     @Test
     void slowLoneWriteTakesTheLockInsteadOfDelayingItsMember() throws Exception {
-        start("10m");
+        startWithLease("10m");
         rows(other, "UPDATE t SET v = 1");
         ServiceClient service = SqlService.SERVICE.of(cluster.memberAt(1));
         service.await(new DriverService.Holder(), String::isEmpty);
@@ -135,7 +139,7 @@ final class KeptLockTest {
 
     @Test
     void loneWriteOnALaggingMemberHasTheResultOfTheLatestState() throws Exception {
-        start("100ms");
+        startWithLease("100ms");
         closeKeepersGate();
         rows(other, "UPDATE t SET v = 5");
 
@@ -149,7 +153,7 @@ final class KeptLockTest {
     /** Each transaction ends only once the member's next one waits. */
     @Test
     void memberThatAlwaysHasAWaitingTransactionPassesTheLockOn() throws Exception {
-        start("10m");
+        startWithLease("10m");
         try (Connection second = cluster.connect(1)) {
             List<Connection> inTurn = List.of(keeper, second);
             rows(keeper, "BEGIN IMMEDIATE");
@@ -169,7 +173,7 @@ final class KeptLockTest {
 
     @Test
     void memberThatStopsReleasesTheLockThatItKeeps() throws SQLException {
-        start("10m");
+        startWithLease("10m");
         rows(keeper, "UPDATE t SET v = 1");
 
         PandoDriver.stop(cluster.urls.get(1));

@@ -1,5 +1,6 @@
 package dev.pando.jdbc;
 
+import static dev.pando.jdbc.Sql.SERIALIZATION_FAILURE;
 import static dev.pando.jdbc.Sql.elsewhere;
 import static dev.pando.jdbc.Sql.failsWith;
 import static dev.pando.jdbc.Sql.rows;
@@ -20,7 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Uses a connection as Flyway does, beside others on its own member and on another one. */
+/**
+ * Checks {@link MemberDatabase#KEEP_LOCK}, with which a migration tool such as Flyway keeps the write lock across its
+ * transactions. The connection {@code local} is on the tool's member, and {@code remote} is on another one.
+ */
 @Tag("slow")
 @Tag("real-clock")
 final class MigrationLockTest {
@@ -33,7 +37,7 @@ final class MigrationLockTest {
 
     @BeforeEach
     void start(@TempDir Path dir) throws SQLException {
-        cluster = new ThreeMembers(dir, "10m");
+        cluster = new ThreeMembers(dir, /* lease= */ "10m");
         tool = cluster.connect(1);
         local = cluster.connect(1, /* busyTimeoutMs= */ 0);
         remote = cluster.connect(2, /* busyTimeoutMs= */ 0);
@@ -55,9 +59,9 @@ final class MigrationLockTest {
 
         rows(local, "UPDATE t SET v = v * 100");
 
-        failsWith("40001", () -> rows(remote, "DELETE FROM t"));
+        failsWith(SERIALIZATION_FAILURE, () -> rows(remote, "DELETE FROM t"));
         assertThat(rows(tool, "UPDATE t SET v = v + 1", "COMMIT", READ)).isEqualTo("101");
-        failsWith("40001", () -> rows(remote, "DELETE FROM t"));
+        failsWith(SERIALIZATION_FAILURE, () -> rows(remote, "DELETE FROM t"));
 
         tool.setClientInfo(MemberDatabase.KEEP_LOCK, "false");
         assertThat(rows(remote, "PRAGMA busy_timeout = 60000", "DELETE FROM t RETURNING v"))
@@ -68,7 +72,7 @@ final class MigrationLockTest {
     void otherThreadsWriteOnlyBetweenTheToolsTransactions() throws Exception {
         rows(tool, "BEGIN", READ);
         rows(local, "UPDATE t SET v = 2");
-        failsWith("40001", elsewhere(() -> rows(local, "UPDATE t SET v = 3")));
+        failsWith(SERIALIZATION_FAILURE, elsewhere(() -> rows(local, "UPDATE t SET v = 3")));
 
         rows(tool, "COMMIT");
 
@@ -97,7 +101,7 @@ final class MigrationLockTest {
         rows(remote, "PRAGMA busy_timeout = 60000", "UPDATE t SET v = 7");
         service.await(new SqlService.Read(READ), "7"::equals);
 
-        failsWith("40001", () -> rows(tool, "COMMIT"));
+        failsWith(SERIALIZATION_FAILURE, () -> rows(tool, "COMMIT"));
     }
 
     @Test
@@ -107,8 +111,8 @@ final class MigrationLockTest {
         service.submit(new DriverService.Unlock(service.read(new DriverService.Holder())));
         rows(remote, "PRAGMA busy_timeout = 60000", "UPDATE t SET v = v * 100");
 
-        failsWith("40001", () -> rows(local, "PRAGMA busy_timeout = 60000", "UPDATE t SET v = v * 100"));
-        failsWith("40001", () -> rows(tool, "UPDATE t SET v = v * 100"));
+        failsWith(SERIALIZATION_FAILURE, () -> rows(local, "PRAGMA busy_timeout = 60000", "UPDATE t SET v = v * 100"));
+        failsWith(SERIALIZATION_FAILURE, () -> rows(tool, "UPDATE t SET v = v * 100"));
 
         tool.close();
         assertThat(rows(local, "UPDATE t SET v = v + 1", READ)).isEqualTo("101");

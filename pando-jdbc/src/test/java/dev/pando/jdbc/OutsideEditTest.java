@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Changes the live file of a cluster of one, as the superuser can. */
+/** Edits the live database file of a single member, as the superuser can. The member must never use the edit. */
 @Tag("extended")
 @Tag("real-clock")
 final class OutsideEditTest {

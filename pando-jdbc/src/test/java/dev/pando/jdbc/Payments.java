@@ -4,7 +4,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 
-/** The guide's recipe for an unknown outcome. {@link UnknownOutcomeTest} compares it with the guide. */
+/** The JDBC guide's example of a safe retry after an unknown outcome. {@link UnknownOutcomeTest} compares the two. */
 public final class Payments {
     private Payments() {}
 

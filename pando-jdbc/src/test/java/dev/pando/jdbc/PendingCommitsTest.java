@@ -1,5 +1,8 @@
 package dev.pando.jdbc;
 
+import static dev.pando.jdbc.Sql.CANCELLED;
+import static dev.pando.jdbc.Sql.CONNECTION_FAILURE;
+import static dev.pando.jdbc.Sql.SERIALIZATION_FAILURE;
 import static dev.pando.jdbc.Sql.elsewhere;
 import static dev.pando.jdbc.Sql.failsWith;
 import static dev.pando.jdbc.Sql.rows;
@@ -38,10 +41,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs transactions on top of a commit that a {@link Gate} keeps pending. */
+/**
+ * Checks transactions that build on a <i>pending</i> commit, which the leader has not yet accepted or rejected. A
+ * member starts its next transaction without waiting for that decision. A closed {@link Gate} delays the decision.
+ */
 @Tag("real-clock")
 final class PendingCommitsTest {
     private static final String READ = "SELECT v FROM t";
+
+    /** Subtracting this from -1 gives the smallest integer, whose {@code abs()} fails with an overflow. */
+    private static final long MAX_INTEGER = Long.MAX_VALUE;
 
     private final Gate gate = new Gate("only");
     private final List<Connection> opened = new ArrayList<>();
@@ -97,7 +106,7 @@ final class PendingCommitsTest {
     }
 
     private static void failsWithConflict(Future<?> call) {
-        failsWith("40001", call);
+        failsWith(SERIALIZATION_FAILURE, call);
     }
 
     @Test
@@ -163,8 +172,8 @@ final class PendingCommitsTest {
         Connection next = connect("");
         Future<String> unused = commitBefore(next, /* isRejected= */ true);
 
-        // The absolute value of the smallest integer overflows.
-        String write = "UPDATE t SET v = iif(v = 2, abs(v - 3 - 9223372036854775807), v + 1) RETURNING v";
+        // Overflows only if v is 2, the value of the rejected commit.
+        String write = "UPDATE t SET v = iif(v = 2, abs(v - 3 - " + MAX_INTEGER + "), v + 1) RETURNING v";
         Future<String> result = untilItWaits(() -> rows(next, write));
         gate.open();
 
@@ -189,7 +198,7 @@ final class PendingCommitsTest {
         });
         gate.open();
 
-        failsWith("08006", ended);
+        failsWith(CONNECTION_FAILURE, ended);
         failsWithConflict(pending);
         assertThat(next.isClosed()).isTrue();
     }
@@ -200,13 +209,13 @@ final class PendingCommitsTest {
         Future<String> pending = commitBefore(next, /* isRejected= */ true);
         assertThat(rows(next, "UPDATE t SET v = v * 10", READ)).isEqualTo("20");
         Thread.currentThread().interrupt();
-        failsWith("57014", () -> rows(next, "UPDATE t SET v = abs(v - 21 - 9223372036854775807)"));
+        failsWith(CANCELLED, () -> rows(next, "UPDATE t SET v = abs(v - 21 - " + MAX_INTEGER + ")"));
         assertThat(Thread.interrupted()).isTrue();
 
         Future<String> ended = untilItWaits(() -> rows(next, "ROLLBACK"));
         gate.open();
 
-        failsWith("08006", ended);
+        failsWith(CONNECTION_FAILURE, ended);
         failsWithConflict(pending);
     }
 
@@ -237,7 +246,7 @@ final class PendingCommitsTest {
         gate.open();
         service.await(new SqlService.Read(READ), "7"::equals);
 
-        failsWith("40001", () -> rows(next, READ));
+        failsWith(SERIALIZATION_FAILURE, () -> rows(next, READ));
         failsWithConflict(pending);
     }
 
@@ -275,7 +284,7 @@ final class PendingCommitsTest {
         Connection next = connect("&foreign_keys=true&busy_timeout=8000");
         Future<String> pending = commitBefore(next, /* isRejected= */ false);
 
-        failsWith("40001", () -> rows(next, "PRAGMA busy_timeout = 20", READ));
+        failsWith(SERIALIZATION_FAILURE, () -> rows(next, "PRAGMA busy_timeout = 20", READ));
         rows(next, "ROLLBACK");
         gate.open();
         pending.get();
@@ -299,7 +308,7 @@ final class PendingCommitsTest {
             caller.get();
         }
 
-        assertThat(rows(first, READ)).isEqualTo("2000");
+        assertThat(rows(first, READ)).isEqualTo("2000"); // 8 callers times 250 rounds
     }
 
     @Test
@@ -310,6 +319,7 @@ final class PendingCommitsTest {
             rows(first, "BEGIN", READ, "UPDATE t SET v = v + 1", "COMMIT");
         }
 
+        // The 40 commits need one entry each. A lock request for each would make it 80.
         assertThat(member.log().committed() - before).isLessThan(60);
         assertThat(service.await(new DriverService.Holder(), String::isEmpty, Duration.ofSeconds(20)))
                 .isPresent();
@@ -326,7 +336,7 @@ final class PendingCommitsTest {
         try (Stream<Path> files = Files.walk(directory)) {
             assertThat(files.filter(file -> file.toString().endsWith("-wal")))
                     .isNotEmpty()
-                    .allMatch(log -> log.toFile().length() < 12 << 20);
+                    .allMatch(log -> log.toFile().length() < 12 << 20); // the updates wrote 20 MB
         }
     }
 
@@ -339,6 +349,7 @@ final class PendingCommitsTest {
             rows(first, "UPDATE t SET v = v + 1");
         }
 
+        // The 20 commands and 20 writes need one entry each. A lock request for each write would make it 60.
         assertThat(member.log().committed() - before).isLessThan(55);
         assertThat(rows(first, READ)).isEqualTo("41");
     }
@@ -346,13 +357,14 @@ final class PendingCommitsTest {
     @Test
     void leaderAcceptsACommitOnlyOnTheLatestStateAndOnlyIfItReproducesIt() {
         service.submit(new SqlService.Run("CREATE TABLE t AS SELECT 1 AS v"));
-        Changes changes = new Changes(false, new SqlCode("3.0.0", false));
-        changes.add(new Write("DELETE FROM t", List.of(), 0, null, Inputs.forReplay(), 99, null));
+        Changes changes = new Changes(/* hasForeignKeys= */ false, new SqlCode("3.0.0", /* hasExtensions= */ false));
+        int wrongRowCount = 99;
+        changes.add(new Write("DELETE FROM t", List.of(), 0, null, Inputs.forReplay(), wrongRowCount, null));
         Function<Head, Boolean> commitOn = base -> service.submit(new DriverService.Commit(
                 "other", base, 1, 0, changes.toBytes(), 0, DriverService.Afterwards.RELEASE, 0));
 
-        assertThat(commitOn.apply(new Head(1, 0))).isFalse();
-        assertThat(commitOn.apply(new Head(2, 5))).isFalse();
+        assertThat(commitOn.apply(new Head(1, 0))).isFalse(); // an outdated state
+        assertThat(commitOn.apply(new Head(2, 5))).isFalse(); // the latest number, with a wrong tag
         assertThatThrownBy(() -> commitOn.apply(new Head(2, 0))) // the record of dates was the first commit
                 .isInstanceOf(CommandRejectedException.class)
                 .hasMessageContaining("changes 1 rows instead of 99");

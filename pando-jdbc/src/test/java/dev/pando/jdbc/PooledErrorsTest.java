@@ -1,5 +1,6 @@
 package dev.pando.jdbc;
 
+import static dev.pando.jdbc.Sql.NOT_ALLOWED;
 import static dev.pando.jdbc.Sql.failsWith;
 import static dev.pando.jdbc.Sql.rows;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -70,7 +71,7 @@ final class PooledErrorsTest {
             borrowed.setAutoCommit(false);
             rows(borrowed, "INSERT INTO t VALUES (2)");
 
-            failsWith("42000", () -> rows(borrowed, "ATTACH 'other.db' AS other"));
+            failsWith(NOT_ALLOWED, () -> rows(borrowed, "ATTACH 'other.db' AS other"));
 
             borrowed.commit();
         }
@@ -79,7 +80,7 @@ final class PooledErrorsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ATTACH 'other.db' AS other", "CREATE TEMP TABLE left_over (v)"})
-    void springCallsABrokenRulePermanent(String sql) {
+    void springTreatsAForbiddenStatementAsNonTransient(String sql) {
         JdbcTemplate jdbc = new JdbcTemplate(source);
 
         assertThatThrownBy(() -> jdbc.execute(sql)).isInstanceOf(NonTransientDataAccessException.class);

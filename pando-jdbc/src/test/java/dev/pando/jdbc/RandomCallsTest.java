@@ -25,8 +25,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.sqlite.core.Codes;
 
 /**
- * Makes the same random calls on two connections of plain sqlite-jdbc and of Pando's driver. Only one connection at a
- * time has a transaction, because the other would wait.
+ * Checks that Pando's driver behaves like plain sqlite-jdbc, by making the same random calls on two connections of
+ * each. Only one connection at a time has a transaction, because the other would wait.
  */
 @Tag("extended")
 @Tag("real-clock")
@@ -73,7 +73,7 @@ final class RandomCallsTest {
     Path dir;
 
     static int[] seeds() {
-        return Sweep.seeds(20, 2);
+        return Sweep.seeds(/* fullCount= */ 20, /* sampledCount= */ 2);
     }
 
     @ParameterizedTest
@@ -82,16 +82,16 @@ final class RandomCallsTest {
         String parameters = seed % 2 == 0 ? "?foreign_keys=true&date_class=TEXT" : "";
         String url = "jdbc:pando:" + dir.resolve("data") + parameters;
         try {
-            assertThat(notesOf(url, seed))
-                    .containsExactlyElementsOf(notesOf("jdbc:sqlite:" + dir.resolve("plain.db") + parameters, seed));
+            assertThat(outcomesOf(url, seed))
+                    .containsExactlyElementsOf(outcomesOf("jdbc:sqlite:" + dir.resolve("plain.db") + parameters, seed));
         } finally {
             PandoDriver.stop(url);
         }
     }
 
-    private static List<String> notesOf(String url, int seed) throws SQLException {
+    private static List<String> outcomesOf(String url, int seed) throws SQLException {
         SplittableRandom random = new SplittableRandom(seed);
-        List<String> notes = new ArrayList<>();
+        List<String> outcomes = new ArrayList<>();
         try (Connection first = DriverManager.getConnection(url);
                 Connection second = DriverManager.getConnection(url)) {
             first.createStatement().executeUpdate(SCHEMA);
@@ -99,16 +99,18 @@ final class RandomCallsTest {
                 Connection db = random.nextBoolean() ? first : second;
                 rows(db, "SELECT count(*) FROM sqlite_master"); // makes the plain driver notice the other's DDL
                 for (int left = random.nextInt(25); left > 0; left--) {
-                    notes.add(attempt(() -> callAndResume(db, random)));
+                    outcomes.add(attempt(() -> callAndResume(db, random)));
                 }
-                notes.add(attempt(() -> rows(db, "COMMIT")));
-                notes.add(attempt(() -> setAutoCommit(db, true)));
+                outcomes.add(attempt(() -> rows(db, "COMMIT")));
+                outcomes.add(attempt(() -> setAutoCommit(db, true)));
             }
         }
-        return notes;
+        return outcomes;
     }
 
-    /** The exception's class and SQLState differ on purpose. */
+    /**
+     * Returns a call's result, or its error's code and message. The drivers' classes and SQLStates differ on purpose.
+     */
     private static String attempt(Callable<String> call) {
         try {
             return call.call();
@@ -124,7 +126,10 @@ final class RandomCallsTest {
         return "auto-commit " + isOn;
     }
 
-    /** After a statement has rolled back, only Pando's driver begins the next transaction, and may demand a rollback. */
+    /**
+     * Makes a random call, and hides an intended difference: after a statement has rolled its transaction back, only
+     * Pando's driver begins the next transaction, and it may demand a call of {@code rollback()}.
+     */
     private static String callAndResume(Connection db, SplittableRandom random) throws SQLException {
         try {
             return call(db, random);

@@ -17,13 +17,22 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
-/** Runs SQL in tests. */
+/** Runs SQL in tests, checks its errors, and starts calls that are expected to block. */
 final class Sql {
+    // The SQLStates that tests expect.
+    static final String CONNECTION_CLOSED = "08003";
+    static final String CONNECTION_FAILURE = "08006";
+    static final String OUTCOME_UNKNOWN = "08007";
+    static final String SERIALIZATION_FAILURE = "40001";
+    static final String NOT_ALLOWED = "42000";
+    static final String CANCELLED = "57014";
+
     private Sql() {}
 
-    /** Runs statements, and returns the rows of the last. */
+    /** Runs statements, and returns the rows of the last in the format of {@link #text}. */
     static String rows(Connection db, String... statements) throws SQLException {
         String rows = "";
         for (String sql : statements) {
@@ -35,6 +44,7 @@ final class Sql {
         return rows;
     }
 
+    /** Separates rows with spaces and columns with bars, as in {@code 1|a 2|b}. */
     static String text(ResultSet result) throws SQLException {
         StringJoiner rows = new StringJoiner(" ");
         while (result.next()) {
@@ -86,7 +96,8 @@ final class Sql {
         });
         Thread thread = new Thread(task);
         thread.start();
-        while (!task.isDone() && !(hasBegun.get() && thread.getState() == Thread.State.TIMED_WAITING)) {
+        BooleanSupplier isCallWaiting = () -> hasBegun.get() && thread.getState() == Thread.State.TIMED_WAITING;
+        while (!task.isDone() && !isCallWaiting.getAsBoolean()) {
             Thread.onSpinWait();
         }
         return task;

@@ -1,5 +1,6 @@
 package dev.pando.jdbc;
 
+import static dev.pando.jdbc.Sql.OUTCOME_UNKNOWN;
 import static dev.pando.jdbc.Sql.failsWith;
 import static dev.pando.jdbc.Sql.rows;
 import static dev.pando.jdbc.Sql.untilItWaits;
@@ -18,7 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Makes a commit's outcome unknown, and follows the guide. The simulator runs the same recipe through its faults. */
+/**
+ * Checks that {@link Payments}, the guide's example, pays exactly once when it is retried after a commit with an
+ * unknown outcome.
+ */
 @Tag("slow")
 @Tag("real-clock")
 final class UnknownOutcomeTest {
@@ -39,7 +43,7 @@ final class UnknownOutcomeTest {
         cluster.gates.get(1).close(cluster.memberAt(0));
         db.setNetworkTimeout(Runnable::run, 200);
 
-        failsWith("08007", () -> Payments.pay(db, "first", 30));
+        failsWith(OUTCOME_UNKNOWN, () -> Payments.pay(db, "first", 30));
 
         assertThat(db.isClosed()).isTrue();
         db.rollback();
@@ -47,7 +51,7 @@ final class UnknownOutcomeTest {
 
     @Test
     void cancelledCommitThatItsMemberCannotApplyClosesItsConnection(@TempDir Path dir) throws Exception {
-        try (ThreeMembers cluster = new ThreeMembers(dir, "10m");
+        try (ThreeMembers cluster = new ThreeMembers(dir, /* lease= */ "10m");
                 Connection db = cluster.connect(1);
                 Statement sql = db.createStatement()) {
             rows(db, "CREATE TABLE t (v)", "BEGIN", "INSERT INTO t VALUES (1)");
@@ -56,7 +60,7 @@ final class UnknownOutcomeTest {
 
             sql.cancel();
 
-            failsWith("08007", commit);
+            failsWith(OUTCOME_UNKNOWN, commit);
             assertThat(db.isClosed()).isTrue();
         }
     }
@@ -64,7 +68,7 @@ final class UnknownOutcomeTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void recipePaysOnceOnAnyMember(int member, @TempDir Path dir) throws Exception {
-        try (ThreeMembers cluster = new ThreeMembers(dir, "10m");
+        try (ThreeMembers cluster = new ThreeMembers(dir, /* lease= */ "10m");
                 Connection retry = cluster.connect(member)) {
             payWithUnknownOutcome(cluster);
 

@@ -13,6 +13,7 @@ import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -27,17 +28,8 @@ public final class WriterProcess {
 
     public static void main(String[] args) throws Exception {
         String url = args[0];
-        Member member = PandoDriver.start(
-                url,
-                SqlService.handlers(url)
-                        .onDue(
-                                state -> rows(state, HAS_TABLE).isEmpty()
-                                                || rows(state, "SELECT * FROM due")
-                                                        .isEmpty()
-                                        ? Optional.empty()
-                                        : Optional.of(Instant.EPOCH),
-                                (state, now) -> rows(state, "INSERT INTO t SELECT * FROM due", "DELETE FROM due"))
-                        .register(Raft.options()));
+        var handlers = SqlService.handlers(url).onDue(WriterProcess::nextDeadline, (state, now) -> moveDueRows(state));
+        Member member = PandoDriver.start(url, handlers.register(Raft.options()));
         Connection db = DriverManager.getConnection(url);
         BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, UTF_8));
         System.out.println("> ready");
@@ -45,6 +37,17 @@ public final class WriterProcess {
             System.out.println("> " + handle(member, db, line));
         }
         Runtime.getRuntime().halt(0);
+    }
+
+    /** Returns a time in the past while the table {@code due} has a row. */
+    private static Optional<Instant> nextDeadline(Connection db) throws SQLException {
+        boolean hasTable = !rows(db, HAS_TABLE).isEmpty();
+        boolean isDue = hasTable && !rows(db, "SELECT * FROM due").isEmpty();
+        return isDue ? Optional.of(Instant.EPOCH) : Optional.empty();
+    }
+
+    private static void moveDueRows(Connection db) throws SQLException {
+        rows(db, "INSERT INTO t SELECT * FROM due", "DELETE FROM due");
     }
 
     private static String handle(Member member, Connection db, String request) throws Exception {

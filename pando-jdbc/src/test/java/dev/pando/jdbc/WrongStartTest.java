@@ -33,7 +33,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Starts whose URL, file and data directory do not belong together. */
+/**
+ * Checks that a member refuses to start if its URL, its file to import or restore, and its data directory do not belong
+ * together. A <i>trial</i> is a cluster that a user has started to try Pando out, and whose directory is left over. A
+ * file is <i>used</i> once a cluster has started from it, which a {@code .pando-used} file beside it records.
+ */
 @Tag("real-clock")
 @Tag("extended")
 final class WrongStartTest {
@@ -71,7 +75,8 @@ final class WrongStartTest {
         return result;
     }
 
-    private Path file(String name, String text) throws SQLException {
+    /** Adds a note to a plain SQLite file, which is created if necessary. */
+    private Path fileWithNote(String name, String text) throws SQLException {
         Path file = dir.resolve(name);
         run(
                 "jdbc:sqlite:" + file,
@@ -89,7 +94,8 @@ final class WrongStartTest {
         return backup;
     }
 
-    private static String peer(List<String> peers, int index, Path file) {
+    /** Returns the URL parameters with which one of the peers imports a file. */
+    private static String peerParameters(List<String> peers, int index, Path file) {
         return "election-timeout=200ms&peers=" + String.join(",", peers) + "&advertise=" + peers.get(index) + "&import="
                 + file;
     }
@@ -100,20 +106,20 @@ final class WrongStartTest {
 
     @Test
     void aTrialsDirectoryIsRefusedAndKept() throws SQLException {
-        Path old = file("old.db", "real");
+        Path old = fileWithNote("old.db", "real");
         runAndStop("data", "", "CREATE TABLE notes (text)", "INSERT INTO notes VALUES ('test')");
 
         assertThatThrownBy(() -> run(url("data", "import=" + old))).hasMessageContaining("started empty");
-        assertThatThrownBy(() -> run(url("data", peer(twoPeers(), 1, old)))).hasMessageContaining("started empty");
+        assertThatThrownBy(() -> run(url("data", peerParameters(twoPeers(), 1, old)))).hasMessageContaining("started empty");
 
         assertThat(run(url("data", ""), READ)).isEqualTo("test");
     }
 
     @Test
     void aTrialOfAnEarlierStateOfTheFileIsRefused() throws IOException, SQLException {
-        Path old = file("old.db", "early");
+        Path old = fileWithNote("old.db", "early");
         runAndStop("trial", "import=" + old, READ);
-        file("old.db", "late");
+        fileWithNote("old.db", "late");
 
         assertThatThrownBy(() -> run(url("trial", "import=" + old))).hasMessageContaining("other data");
 
@@ -125,7 +131,7 @@ final class WrongStartTest {
     void anEmptyPeerDoesNotJoinARunningTrial() throws SQLException {
         List<String> peers = twoPeers();
         run(url("trial", "election-timeout=200ms&found=true&listen=" + peers.get(0)), "CREATE TABLE notes (text)");
-        String importing = url("data", peer(peers, 1, file("old.db", "real")));
+        String importing = url("data", peerParameters(peers, 1, fileWithNote("old.db", "real")));
 
         assertThatThrownBy(() -> run(importing)).hasMessageContaining("started empty");
 
@@ -134,7 +140,7 @@ final class WrongStartTest {
 
     @Test
     void aCopyOfTheFileAndAMissingFileFitTheImportedCluster() throws IOException, SQLException {
-        Path old = file("old.db", "a");
+        Path old = fileWithNote("old.db", "a");
         Path copy = dir.resolve("copy.db");
         try (Connection plain = DriverManager.getConnection("jdbc:sqlite:" + old);
                 Statement sql = plain.createStatement()) {
@@ -151,10 +157,10 @@ final class WrongStartTest {
 
     @Test
     void aUsedFileIsNotImportedAgainUntilItsRecordIsDeleted() throws IOException, SQLException {
-        Path old = file("old.db", "unspent");
+        Path old = fileWithNote("old.db", "unspent");
         runAndStop("data", "import=" + old, "UPDATE notes SET text = 'spent'");
         Path record = dir.resolve("old.db.pando-used");
-        String asPeer = peer(List.of(ports.address()), 0, old);
+        String asPeer = peerParameters(List.of(ports.address()), 0, old);
 
         assertThatThrownBy(() -> run(url("unmounted", "import=" + old))).hasMessageContaining("delete " + record);
         assertThatThrownBy(() -> run(url("unmounted", asPeer))).hasMessageContaining("delete " + record);
@@ -165,7 +171,7 @@ final class WrongStartTest {
 
     @Test
     void aUsedFileIsNotImportedAgainAfterItHasChanged() throws SQLException {
-        Path old = file("old.db", "unspent");
+        Path old = fileWithNote("old.db", "unspent");
         runAndStop("data", "import=" + old, "UPDATE notes SET text = 'spent'");
         run("jdbc:sqlite:" + old, "ANALYZE");
 
@@ -174,7 +180,7 @@ final class WrongStartTest {
 
     @Test
     void anUnfinishedWriteInTheFileIsNamed() throws IOException, SQLException {
-        Path old = file("old.db", "a");
+        Path old = fileWithNote("old.db", "a");
         Path killed = dir.resolve("killed.db");
         try (Connection writer = DriverManager.getConnection("jdbc:sqlite:" + old)) {
             rows(writer, "PRAGMA cache_size = 1", "BEGIN", "INSERT INTO notes VALUES (zeroblob(1000000))");
@@ -206,7 +212,7 @@ final class WrongStartTest {
         String address = ports.address();
         runAndStop("portless", "", "CREATE TABLE notes (text)");
         runAndStop("listening", "found=true&listen=" + address, "CREATE TABLE notes (text)");
-        runAndStop("imported", "import=" + file("old.db", "a"), READ);
+        runAndStop("imported", "import=" + fileWithNote("old.db", "a"), READ);
         String join = "listen=" + address + "&join=" + ports.address();
 
         for (String trial : List.of("portless", "listening", "imported")) {
@@ -272,7 +278,7 @@ final class WrongStartTest {
 
     @Test
     void aFirstStartThatFailsDoesNotUseUpTheFile() throws IOException, SQLException {
-        Path old = file("old.db", "a");
+        Path old = fileWithNote("old.db", "a");
         Files.createFile(dir.resolve("no-directory"));
 
         assertThatThrownBy(() -> run(url("no-directory/data", "import=" + old))).hasMessageContaining("no-directory");
@@ -295,12 +301,12 @@ final class WrongStartTest {
 
     @Test
     void peersWithUnequalFilesDoNotStart() throws Exception {
-        assertPeersAreRefused(file("one.db", "a"), file("other.db", "b"), "holds other data");
+        assertPeersAreRefused(fileWithNote("one.db", "a"), fileWithNote("other.db", "b"), "holds other data");
     }
 
     @Test
     void theRecordOfAnyPeerPreventsASecondImport() throws Exception {
-        Path used = file("used.db", "a");
+        Path used = fileWithNote("used.db", "a");
         Path fresh = Files.copy(used, dir.resolve("fresh.db"));
         runAndStop("data", "import=" + used, READ);
 
@@ -313,8 +319,8 @@ final class WrongStartTest {
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
             CompletionService<String> starts = new ExecutorCompletionService<>(threads);
-            Future<String> unusedFirst = starts.submit(() -> run(url("peer0", peer(peers, 0, first))));
-            Future<String> unusedSecond = starts.submit(() -> run(url("peer1", peer(peers, 1, second))));
+            Future<String> unusedFirst = starts.submit(() -> run(url("peer0", peerParameters(peers, 0, first))));
+            Future<String> unusedSecond = starts.submit(() -> run(url("peer1", peerParameters(peers, 1, second))));
 
             assertThatThrownBy(starts.take()::get).hasMessageContaining(reason);
         } finally {

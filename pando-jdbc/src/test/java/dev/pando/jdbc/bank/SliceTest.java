@@ -56,6 +56,6 @@ final class SliceTest {
     void eachTestIsRolledBack() {
         entities.persistAndFlush(new Account("cy"));
 
-        assertThat(accounts.count()).isEqualTo(3);
+        assertThat(accounts.count()).isEqualTo(3); // the migration has created two accounts
     }
 }

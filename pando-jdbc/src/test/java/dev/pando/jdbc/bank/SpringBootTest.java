@@ -62,6 +62,7 @@ final class SpringBootTest {
             Bank bank = application.getBean(Bank.class);
             Accounts accounts = application.getBean(Accounts.class);
 
+            // Both accounts start with 100 cents.
             IntStream.range(0, 60).parallel().forEach(i -> bank.transfer("ann", "bo", 1));
 
             assertThat(accounts.findAll()).extracting(account -> account.cents).containsExactly(40, 160);

@@ -39,7 +39,10 @@ import org.springframework.util.FileSystemUtils;
 final class ThreeProcessesTest {
     private static final int KILLS = Sweep.isSampled() ? 2 : 50;
     private static final int TRANSFERS_PER_ROUND = 30;
+
+    /** A release of the bank is given by the locations of its Flyway migrations. */
     private static final String FIRST_RELEASE = "classpath:db/first,classpath:db/receipts";
+
     private static final Path CERTIFICATES = Path.of(System.getProperty("pando.root", ".."))
             .resolve("pando-transport/src/test/resources/dev/pando/transport/testing/certificates");
 
@@ -80,7 +83,10 @@ final class ThreeProcessesTest {
                 pauseBeyondLease(random.nextInt(3));
             }
             String release = kill > KILLS / 2 ? FIRST_RELEASE + ",classpath:db/second" : FIRST_RELEASE;
-            killAndRestart(random.nextInt(3), 1 + random.nextInt(TRANSFERS_PER_ROUND - 1), kill == KILLS / 2, release);
+            int victim = random.nextInt(3);
+            int afterTransfers = 1 + random.nextInt(TRANSFERS_PER_ROUND - 1);
+            boolean wipes = kill == KILLS / 2;
+            killAndRestart(victim, afterTransfers, wipes, release);
         }
 
         System.out.println(outcomes.values().stream().collect(groupingBy(outcome -> outcome, counting())));
@@ -150,7 +156,7 @@ final class ThreeProcessesTest {
         }
     }
 
-    /** The second release's migration has added a cent to each account. */
+    /** Checks the balances and receipts. Each account starts with 100 cents, and the second release adds one. */
     private void requireExactData(Instance instance) throws IOException {
         String dump = "SELECT id FROM receipt UNION ALL SELECT owner || cents FROM account ORDER BY 1";
         Set<String> stored = Set.of(instance.query(dump).split(",", -1));

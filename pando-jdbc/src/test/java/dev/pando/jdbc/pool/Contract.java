@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.sqlite.SQLiteErrorCode;
 
-/** What a request may experience while all members are healthy, and which of its rows may then be stored. */
+/**
+ * Checks the requests of {@link PoolFaultsTest}: which errors each may receive while all members are healthy, and which
+ * of its rows may then be stored.
+ */
 record Contract(Database database) {
     private static final String CONNECTION_CLOSED = "08003";
     private static final String OUTCOME_UNKNOWN = "08007";
@@ -20,7 +23,7 @@ record Contract(Database database) {
 
     private static final List<Step> ENDINGS = List.of(Step.CLOSE_STATEMENTS, Step.ROLL_BACK, Step.RETURN);
 
-    /** @param parts those of the request's stored rows, in ascending order */
+    /** @param parts the column {@code part} of the request's stored rows, in ascending order */
     void checkRows(Request request, List<Integer> parts) {
         List<Integer> whole =
                 IntStream.range(0, request.plan.work().rows).boxed().toList();

@@ -51,7 +51,7 @@ final class PoolFaultsTest {
     private static final int CALLERS = 6;
     private static final int REQUESTS_PER_CALLER = 30;
 
-    /** Of all pools. A caller has at most one abandoned connection besides that of its request. */
+    /** The total size of all pools. A caller has at most one abandoned connection besides that of its request. */
     private static final int CONNECTIONS = 2 * CALLERS;
 
     /** Replaces a request's id in the rows that are written after the faults. */
@@ -82,9 +82,9 @@ final class PoolFaultsTest {
         List<Arguments> cases = new ArrayList<>();
         for (Database database : Database.values()) {
             for (Threads threads : Threads.values()) {
-                for (int seed : Sweep.seeds(SEEDS, 1)) {
-                    cases.add(Arguments.of(database, true, threads, FIRST_SEED + seed));
-                    cases.add(Arguments.of(database, false, threads, FIRST_SEED + seed));
+                for (int seed : Sweep.seeds(SEEDS, /* sampledCount= */ 1)) {
+                    cases.add(Arguments.of(database, /* autoCommit= */ true, threads, FIRST_SEED + seed));
+                    cases.add(Arguments.of(database, /* autoCommit= */ false, threads, FIRST_SEED + seed));
                 }
             }
         }

@@ -25,7 +25,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Runs the driver on the members of one seed. */
+/**
+ * The application in one simulation of the JDBC driver. It runs a {@link DriverProcess} on each simulated host, starts
+ * {@link Callers} there, and finally has the {@link JournalOracle} check every member's database.
+ */
 final class DriverApplication implements Application {
     private static final int MAX_THREADS = 8;
     private static final int MAX_BURST = 6;

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs a few seeds, or {@code -Dpando.seeds=COUNT} of them from {@code -Dpando.seed=FIRST}. */
+/**
+ * Runs the JDBC driver in the deterministic simulator, with faults: a few seeds by default, or
+ * {@code -Dpando.seeds=COUNT} of them from {@code -Dpando.seed=FIRST}.
+ */
 @Tag("extended")
 final class DriverSeedsTest {
     private static final long FIRST_SEED = Long.getLong("pando.seed", 0);
@@ -62,9 +65,10 @@ final class DriverSeedsTest {
         Set<FaultKind> faults = EnumSet.allOf(FaultKind.class);
         faults.removeAll(FaultKind.MISTAKES); // these halt state machines on purpose
         Set<FaultKind> frequent = Set.of(FaultKind.ISOLATION, FaultKind.PAUSE, FaultKind.LOSS, FaultKind.TRANSFER);
+        int minMembers = seed % 8 == 1 ? 1 : 3;
         SimulationOptions options = SimulationOptions.DEFAULT
                 .logUse(LogUse.FILES)
-                .members(seed % 8 == 1 ? 1 : 3, 4)
+                .members(minMembers, 4)
                 .faults(isCalm ? Set.of(FaultKind.TRANSFER) : faults)
                 .often(isCalm ? Set.of(FaultKind.TRANSFER) : frequent)
                 .faultTime(Duration.ofSeconds(10))

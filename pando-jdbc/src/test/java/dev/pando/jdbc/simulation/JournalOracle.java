@@ -9,13 +9,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Records what the callers were told, and checks it against the final journal. */
+/**
+ * Records the results that simulated callers have received, and checks them against the final database.
+ *
+ * <p>The {@link Scenarios} append to the table {@code journal}. An <i>operation</i> is the unique number of one write,
+ * and its <i>position</i> is its row's id. A <i>topic</i> acts as a register, whose value is its latest operation.
+ */
 final class JournalOracle {
-    /** The topics of a migration's change, and of its row in the history, are these plus its version. */
+    /** A migration writes its change to the topic {@code CHANGE + version}. Ordinary topics are lower. */
     static final int CHANGE = 1_000;
 
+    /** A finished migration is recorded in the topic {@code HISTORY + version}. */
     static final int HISTORY = 2_000;
 
+    /** The position of an acknowledged write whose caller could not read it. */
     static final long ANY_POSITION = 0;
 
     /** @param previous the topic's latest operation, as the writing transaction has read it; 0 if there was none */
@@ -43,6 +50,7 @@ final class JournalOracle {
     private final Map<Long, String> trusted = new LinkedHashMap<>();
 
     private final List<List<Read>> consistentReads = new ArrayList<>();
+    /** The lowest position that each read must have seen. */
     private final Map<Read, Long> freshReads = new LinkedHashMap<>();
     private final Set<String> paid = new HashSet<>();
     private final List<State> states = new ArrayList<>();

@@ -16,7 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** What one caller does with a connection that it has borrowed. Runs on that caller's simulated thread. */
+/**
+ * The ways in which a simulated caller uses a connection that it has borrowed. Each reports its results to the
+ * {@link JournalOracle}, which defines operations, topics and positions. Runs on that caller's simulated thread.
+ */
 final class Scenarios {
     static final List<String> SCHEMA = List.of(
             "CREATE TABLE IF NOT EXISTS journal (position INTEGER PRIMARY KEY, operation UNIQUE, topic, previous)",
@@ -64,12 +67,13 @@ final class Scenarios {
                 + ")) RETURNING position";
     }
 
-    private static long number(Statement statement, String text) throws SQLException {
+    private static long queryLong(Statement statement, String text) throws SQLException {
         try (ResultSet row = statement.executeQuery(text)) {
             return row.next() ? row.getLong(1) : 0;
         }
     }
 
+    /** Pauses briefly, or occasionally for longer than the write lock's lease. */
     private void think() {
         boolean stalls = random.happens(6);
         hasStalled |= stalls;
@@ -78,7 +82,7 @@ final class Scenarios {
 
     /** The caller may act on such a read at once, however its transaction ends. */
     private Read readBeforeWrite(int topic) throws SQLException {
-        Read read = new Read(topic, number(sql, latestOf(topic)));
+        Read read = new Read(topic, queryLong(sql, latestOf(topic)));
         oracle.mustBeStored(read.operation(), "a read before the first write");
         return read;
     }
@@ -129,7 +133,7 @@ final class Scenarios {
         db.setAutoCommit(false);
         Read read = readBeforeWrite(topic);
         think();
-        return new Written(operation, number(sql, insert(operation, topic, Long.toString(read.operation()))));
+        return new Written(operation, queryLong(sql, insert(operation, topic, Long.toString(read.operation()))));
     }
 
     void transaction() throws SQLException {
@@ -151,8 +155,8 @@ final class Scenarios {
     /** A read after a write may show a pending commit, so the caller acts on it only after the end. */
     void readAfterWrite() throws SQLException {
         db.setAutoCommit(false);
-        long position = number(sql, insert(oracle.newOperation(), 0, "0"));
-        long before = number(sql, "SELECT operation FROM journal WHERE position = " + (position - 1));
+        long position = queryLong(sql, insert(oracle.newOperation(), 0, "0"));
+        long before = queryLong(sql, "SELECT operation FROM journal WHERE position = " + (position - 1));
         think();
         if (random.nextBoolean()) {
             db.rollback();
@@ -199,7 +203,7 @@ final class Scenarios {
     void insertDuplicate(long recent) throws SQLException {
         db.setAutoCommit(false);
         try {
-            number(sql, insert(recent, 0, "0"));
+            queryLong(sql, insert(recent, 0, "0"));
         } catch (SQLException e) {
             if ("23505".equals(e.getSQLState())) {
                 oracle.mustBeStored(recent, "a violated constraint");
@@ -222,7 +226,7 @@ final class Scenarios {
     void migrate(int version) throws SQLException {
         db.setClientInfo(MemberDatabase.KEEP_LOCK, "true");
         db.setAutoCommit(false);
-        if (number(sql, latestOf(JournalOracle.HISTORY + version)) != 0) {
+        if (queryLong(sql, latestOf(JournalOracle.HISTORY + version)) != 0) {
             return;
         }
         process.threads.sleep(random.nextLong(2 * leaseNanos));
@@ -231,7 +235,7 @@ final class Scenarios {
             long operation = oracle.newOperation();
             int topic = JournalOracle.CHANGE + version;
             try {
-                commit(operation, topic, () -> number(change, insert(operation, topic, "0")));
+                commit(operation, topic, () -> queryLong(change, insert(operation, topic, "0")));
             } catch (SQLException e) {
                 wasSecondClosed = second.isClosed();
                 throw e;
@@ -240,7 +244,7 @@ final class Scenarios {
         think();
         long operation = oracle.newOperation();
         int topic = JournalOracle.HISTORY + version;
-        long position = number(sql, insert(operation, topic, "0"));
+        long position = queryLong(sql, insert(operation, topic, "0"));
         commit(operation, topic, () -> {
             db.commit();
             return position;
@@ -267,7 +271,7 @@ final class Scenarios {
         }
     }
 
-    /** Returns whether the connection is closed on which the scenario has failed. */
+    /** Returns whether the connection on which the scenario failed is closed. */
     boolean isFailedConnectionClosed() {
         return wasSecondClosed || isClosed();
     }

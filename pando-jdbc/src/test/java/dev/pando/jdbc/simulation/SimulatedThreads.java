@@ -30,12 +30,15 @@ final class SimulatedThreads implements DriverEnvironment {
         private static final long serialVersionUID = 1;
     }
 
+    /** The scheduling state of one thread. */
     private static final class Strand {
         final Semaphore mayRun = new Semaphore(0);
-        /** Counts the parks, so that a timer wakes only its own. */
+        /** How often the thread has parked. A timer from an earlier park must not wake it. */
         long parks;
 
+        /** Whether an unpark is pending, as in {@code LockSupport}. */
         boolean hasPermit;
+
         Throwable failure;
     }
 

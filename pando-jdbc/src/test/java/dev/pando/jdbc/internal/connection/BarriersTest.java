@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/** Checks which concurrent reads share a barrier, the request that makes a read linearizable. See {@link Barriers}. */
 final class BarriersTest {
     private final List<CompletableFuture<String>> sent = new ArrayList<>();
     private final Barriers barriers = new Barriers(() -> {

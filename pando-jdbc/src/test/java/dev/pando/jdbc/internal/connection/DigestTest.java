@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 
+/** Checks that a {@link Digest} tells apart results that differ only in their stored bytes or types. */
 final class DigestTest {
-    /** The first three have the same characters. */
+    /** The first three texts all decode to U+FFFD, the replacement character, but have different bytes. */
     private static final List<String> VALUES = List.of(
             "CAST(x'fe' AS TEXT)", "CAST(x'ff' AS TEXT)", "char(65533)", "x'ff'", "1", "1.0", "'1'", "''", "NULL");
 
@@ -53,11 +54,15 @@ final class DigestTest {
 
     @Test
     void streamedResultsHaveTheSameDigestOnlyIfTheirBytesAndTypesAreEqual() throws SQLException {
-        assertThat(digestsOfEachValue(true)).doesNotHaveDuplicates().isEqualTo(digestsOfEachValue(true));
+        List<String> digests = digestsOfEachValue(/* isStreamed= */ true);
+
+        assertThat(digests).doesNotHaveDuplicates().isEqualTo(digestsOfEachValue(/* isStreamed= */ true));
     }
 
     @Test
     void bufferedResultsHaveTheSameDigestOnlyIfTheirBytesAndTypesAreEqual() throws SQLException {
-        assertThat(digestsOfEachValue(false)).doesNotHaveDuplicates().isEqualTo(digestsOfEachValue(false));
+        List<String> digests = digestsOfEachValue(/* isStreamed= */ false);
+
+        assertThat(digests).doesNotHaveDuplicates().isEqualTo(digestsOfEachValue(/* isStreamed= */ false));
     }
 }

@@ -10,6 +10,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Checks how {@link DeadOwners} removes dead processes from the write lock's queue. An owner such as {@code "up:1 a"}
+ * is a member's address and the id of one run of that member. The first owner in a queue holds the lock.
+ */
 final class DeadOwnersTest {
     private static final long LEASE_MS = 100;
     private static final long NOW_MS = 7;
@@ -34,12 +38,14 @@ final class DeadOwnersTest {
         return lock;
     }
 
+    /** Returns the lock after the leader has checked its owners, with no other change. */
     private static WriteLock review(WriteLock lock) {
-        return DeadOwners.withoutAbsent(lock, lock, "", MEMBERS, NOW_MS);
+        return DeadOwners.withoutAbsent(lock, lock, /* sender= */ "", MEMBERS, NOW_MS);
     }
 
+    /** Like {@link #review}, when the holder releases the lock. */
     private static WriteLock release(WriteLock lock) {
-        return DeadOwners.withoutAbsent(lock, lock.without(lock.holder(), NOW_MS), "", MEMBERS, NOW_MS);
+        return DeadOwners.withoutAbsent(lock, lock.without(lock.holder(), NOW_MS), /* sender= */ "", MEMBERS, NOW_MS);
     }
 
     private static List<String> owners(WriteLock lock) {
@@ -90,7 +96,7 @@ final class DeadOwnersTest {
 
     @Test
     void handlersBehindDeadOwnersGetTheirTurnAndKeepIt() {
-        WriteLock turn = review(queueOf("down:1 a", "paused:1 a").requestedByHandler(5, 0));
+        WriteLock turn = review(queueOf("down:1 a", "paused:1 a").requestedByHandler(/* session= */ 5, /* nowMs= */ 0));
 
         assertThat(owners(turn)).containsExactly("handlers 5");
         assertThat(review(turn)).isEqualTo(turn);

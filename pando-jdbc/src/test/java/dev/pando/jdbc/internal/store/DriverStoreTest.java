@@ -21,9 +21,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Takes the role of the leader and its log, while the store records its settings for dates. */
+/**
+ * Checks how the store's first record of the cluster's date settings affects transactions that are in progress. The
+ * test plays the leader and its log.
+ */
 @Tag("extended")
 final class DriverStoreTest {
+    /** The first protocol level at which a leader records its date settings. */
+    private static final int DATES_LEVEL = 7;
+
     private DriverStore store;
 
     private record Leader(Path directory, int protocolLevel) implements MachineContext, Attempt {
@@ -61,7 +67,7 @@ final class DriverStoreTest {
 
     @BeforeEach
     void open() {
-        store = new DriverStore(new Leader(dir, 7), DriverService.SERVICE, DatabaseOptions.DEFAULT, () -> 7);
+        store = new DriverStore(new Leader(dir, DATES_LEVEL), DriverService.SERVICE, DatabaseOptions.DEFAULT, () -> DATES_LEVEL);
     }
 
     @AfterEach
@@ -92,19 +98,19 @@ final class DriverStoreTest {
     void transactionFromBeforeTheRecordIsNotAccepted() {
         Head before = store.head();
 
-        assertThat(run(7, commitOn(before))).as("in the record's batch").isEqualTo(false);
-        assertThat(run(7, commitOn(before))).as("in a later batch").isEqualTo(false);
-        assertThat(run(7, commitOn(store.head()))).isEqualTo(true);
+        assertThat(run(DATES_LEVEL, commitOn(before))).as("in the record's batch").isEqualTo(false);
+        assertThat(run(DATES_LEVEL, commitOn(before))).as("in a later batch").isEqualTo(false);
+        assertThat(run(DATES_LEVEL, commitOn(store.head()))).isEqualTo(true);
     }
 
     @Test
     void firstRecordWaitsForTheHolderOfTheLock() {
-        run(6, new DriverService.Lock("a 1", 1_000));
+        run(DATES_LEVEL - 1, new DriverService.Lock("a 1", 1_000));
 
-        assertThat(run(7, commitOn(store.head()))).isEqualTo(true);
+        assertThat(run(DATES_LEVEL, commitOn(store.head()))).isEqualTo(true);
 
         assertThat(store.dates.hasRecord()).isFalse();
-        run(7, new DriverService.Unlock("a 1"));
+        run(DATES_LEVEL, new DriverService.Unlock("a 1"));
         assertThat(store.dates.hasRecord()).isTrue();
     }
 }

@@ -5,9 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Checks the order and the leases in the queue of a {@link WriteLock}, which also defines the handlers' turn. The last
+ * argument of each call is the time in milliseconds. The first of {@code requestedByHandler} is a session's id.
+ */
 final class WriteLockTest {
+    private static final long LEASE_MS = 10;
+
+    /** The session of a handler that runs for a deadline instead of a caller. */
+    private static final long DEADLINE = 0;
+
+    /** Requests the lock, and checks that the result survives encoding. */
     private static WriteLock request(WriteLock lock, String owner, long nowMs) {
-        WriteLock next = lock.requestedBy(new WriteLock.Request(owner, 10), nowMs);
+        WriteLock next = lock.requestedBy(new WriteLock.Request(owner, LEASE_MS), nowMs);
         assertThat(WriteLock.decode(next.encode())).isEqualTo(next);
         return next;
     }
@@ -22,12 +32,12 @@ final class WriteLockTest {
         lock = request(lock.without("host a", 2), "host a", 2);
 
         assertThat(lock.queue()).map(WriteLock.Request::owner).containsExactly("host b", "host c", "host a");
-        assertThat(lock.expiresMs()).isEqualTo(12);
+        assertThat(lock.expiresMs()).isEqualTo(2 + LEASE_MS);
     }
 
     @Test
     void onlyAnExpiredHolderLosesTheLock() {
-        WriteLock renewed = request(request(WriteLock.FREE, "a", 0), "a", 5);
+        WriteLock renewed = request(request(WriteLock.FREE, "a", 0), "a", 5); // expires at 15
 
         assertThat(request(renewed, "b", 14).holder()).isEqualTo("a");
         assertThat(request(renewed, "b", 15).holder()).isEqualTo("b");
@@ -63,7 +73,7 @@ final class WriteLockTest {
 
     @Test
     void deadlineThatIsNoLongerDueDelaysNoTransaction() {
-        WriteLock turn = request(request(WriteLock.FREE, "a", 0).requestedByHandler(0, 1), "b", 1)
+        WriteLock turn = request(request(WriteLock.FREE, "a", 0).requestedByHandler(DEADLINE, 1), "b", 1)
                 .without("a", 2);
 
         assertThat(turn.isOpenToHandlers()).isTrue();

@@ -21,9 +21,22 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Scripts single rules of a transaction's life. */
+/**
+ * Checks how a transaction obtains the write lock, waits, commits and fails, one rule per test. A
+ * {@link ScriptedMember} supplies virtual time and the leader's responses. {@code caller} takes a thread's name and its
+ * busy timeout in milliseconds.
+ */
 final class TransactionCoreTest {
     private static final long HOUR_MS = 3_600_000;
+
+    /** How long a member keeps the lock without a transaction. */
+    private static final long MAX_IDLE_MS = 500;
+
+    /** How long a busy member keeps the lock while another member waits. */
+    private static final long SHARE_MS = 20;
+
+    /** How long a cancelled commit still waits for a leader that does not respond. */
+    private static final long MIN_OUTAGE_MS = 5_000;
 
     private final ScriptedMember member = new ScriptedMember();
 
@@ -44,7 +57,7 @@ final class TransactionCoreTest {
         assertThat(next.freshness()).isEqualTo(Freshness.CLOCK);
 
         member.run(() -> member.core.finish(next, caller("a", 0)));
-        member.pass(499);
+        member.pass(MAX_IDLE_MS - 1);
         assertThat(member.inFlight).isEmpty();
         member.pass(1);
         assertThat(member.commandsInFlight()).containsExactly(DriverService.Unlock.class);
@@ -68,7 +81,7 @@ final class TransactionCoreTest {
         TrackedTransaction first = member.writer("a");
         TrackedTransaction next = member.begin(caller("b", HOUR_MS));
         member.otherRequests();
-        member.pass(20);
+        member.pass(SHARE_MS);
 
         member.commit(first);
         member.respond();
@@ -122,7 +135,7 @@ final class TransactionCoreTest {
     void commitOnAMemberThatServesWaitsForItsOutcome(Stop stop) {
         TrackedTransaction committing = member.writer("a");
         member.commit(committing);
-        member.pass(stop == Stop.CANCELLED ? 4_999 : 60_000);
+        member.pass(stop == Stop.CANCELLED ? MIN_OUTAGE_MS - 1 : 60_000);
 
         member.check(committing, stop);
         member.respond();
@@ -147,7 +160,7 @@ final class TransactionCoreTest {
     void cancelledCommitGivesUpOnALeaderThatDoesNotRespond() {
         TrackedTransaction committing = member.writer("a");
         member.commit(committing);
-        member.pass(5_000);
+        member.pass(MIN_OUTAGE_MS);
 
         member.check(committing, Stop.CANCELLED);
 
