@@ -22,17 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Calls the application's store: encodes what goes in, verifies what comes out, and names the store in failures. Not
  * thread-safe.
  */
-final class CheckedStore implements AutoCloseable {
+record CheckedStore(CustomLogStore store, Path folder) implements AutoCloseable {
     /** The size of one read in a pass over many entries. */
     static final int CHUNK_BYTES = 256 << 10;
-
-    private final CustomLogStore store;
-    private final Path folder;
-
-    private CheckedStore(CustomLogStore store, Path folder) {
-        this.store = store;
-        this.folder = folder;
-    }
 
     static CheckedStore open(CustomLogStore.Factory factory, Disk disk, Path folder) throws IOException {
         disk.createDirectories(folder);
@@ -48,10 +40,6 @@ final class CheckedStore implements AutoCloseable {
                 "The custom log store of " + folder.getParent() + " could not be " + action + ": " + cause
                         + ". Check the store, then start the member again.",
                 cause);
-    }
-
-    Path folder() {
-        return folder;
     }
 
     /** Returns null if the store is empty. */

@@ -29,21 +29,12 @@ import org.jspecify.annotations.Nullable;
  * are the snapshots, the checkpoint files, and all log segments but the newest. A member only reads, renames and deletes
  * such a file: a truncation is written to the newest segment, and no file is recycled. The one exception is the repair
  * of a corrupt segment, whose corruption both directories share anyway.
+ *
+ * @param copiesUnfinished whether to include the unfinished files that every start deletes
  */
-final class AsideCopy {
+record AsideCopy(Disk disk, Path directory, boolean copiesUnfinished) {
     /** The disk space that a copy must leave for the change that follows it. */
     static final long RESERVE_BYTES = 256 << 10;
-
-    private final Disk disk;
-    private final Path directory;
-    private final boolean copiesUnfinished;
-
-    /** @param copiesUnfinished whether to include the unfinished files that every start deletes */
-    AsideCopy(Disk disk, Path directory, boolean copiesUnfinished) {
-        this.disk = disk;
-        this.directory = directory;
-        this.copiesUnfinished = copiesUnfinished;
-    }
 
     /** Returns whether copies of this size fit on a disk. The free space is -1 if it is unknown. */
     static boolean fits(long bytes, long usableBytes) {

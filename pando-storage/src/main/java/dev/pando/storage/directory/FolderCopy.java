@@ -10,23 +10,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** Copies files and directories, recursively and durably. Not thread-safe. */
-final class FolderCopy {
+/**
+ * Copies files and directories, recursively and durably. Not thread-safe.
+ *
+ * @param linked the files to hard-link instead, if the disk can
+ */
+record FolderCopy(Disk disk, boolean copiesUnfinished, Set<Path> linked) {
     /** The directory that a file system keeps in its root, usually readable only by root. */
     static final String LOST_AND_FOUND = "lost+found";
 
     private static final int BUFFER_BYTES = 1 << 20;
-
-    private final Disk disk;
-    private final boolean copiesUnfinished;
-    private final Set<Path> linked;
-
-    /** @param linked the files to hard-link instead, if the disk can */
-    FolderCopy(Disk disk, boolean copiesUnfinished, Set<Path> linked) {
-        this.disk = disk;
-        this.copiesUnfinished = copiesUnfinished;
-        this.linked = linked;
-    }
 
     /** Returns the size of a copy of some entries of a directory, without the files to link. */
     long bytes(Path from, List<String> names) throws IOException {
@@ -34,16 +27,12 @@ final class FolderCopy {
         for (String name : names) {
             Path path = from.resolve(name);
             if (isCopied(name) && !linked.contains(path)) {
-                bytes += DurableFiles.isDirectory(disk, path) ? bytes(path, disk.list(path)) : sizeOf(path);
+                bytes += DurableFiles.isDirectory(disk, path)
+                        ? bytes(path, disk.list(path))
+                        : DurableFiles.sizeOf(disk, path);
             }
         }
         return bytes;
-    }
-
-    private long sizeOf(Path path) throws IOException {
-        try (Disk.File file = disk.open(path)) {
-            return file.size();
-        }
     }
 
     private boolean isCopied(String name) {
@@ -97,11 +86,12 @@ final class FolderCopy {
             if (isLinked) {
                 return;
             }
-            if (!AsideCopy.fits(sizeOf(from), disk.usableBytes(Objects.requireNonNull(to.getParent())))) {
+            if (!AsideCopy.fits(
+                    DurableFiles.sizeOf(disk, from), disk.usableBytes(Objects.requireNonNull(to.getParent())))) {
                 throw new DiskFullException(from + " can be neither linked nor copied.");
             }
         }
-        ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, sizeOf(from) + 1));
+        ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, DurableFiles.sizeOf(disk, from) + 1));
         try (Disk.File source = disk.open(from);
                 Disk.File target = disk.create(to)) {
             long position = 0;

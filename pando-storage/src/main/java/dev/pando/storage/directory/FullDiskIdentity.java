@@ -3,8 +3,8 @@ package dev.pando.storage.directory;
 import dev.pando.storage.Disk;
 import dev.pando.storage.DiskFullException;
 import dev.pando.storage.files.ChecksummedText;
+import dev.pando.storage.files.DurableFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 
@@ -29,7 +29,7 @@ final class FullDiskIdentity {
             // The member must never start again, which a half-written identity also ensures. The permission to rejoin
             // is left out, because the file cannot grow.
             Identity shortest = next.mayRejoin() ? next.asRemoved(/* mayJoinAgain= */ false) : next;
-            overwrite(disk, path, IdentityFile.encode(shortest, hasCustomLog));
+            DurableFiles.overwrite(disk, path, IdentityFile.encode(shortest, hasCustomLog));
             return true;
         }
         if (next.wrongSnapshots().equals(saved.wrongSnapshots())) {
@@ -56,19 +56,11 @@ final class FullDiskIdentity {
     private static boolean saveDivergenceInPlace(Disk disk, Path path, Identity next, boolean hasCustomLog)
             throws IOException {
         try {
-            overwrite(disk, path, IdentityFile.encode(next, hasCustomLog));
+            DurableFiles.overwrite(disk, path, IdentityFile.encode(next, hasCustomLog));
             return true;
         } catch (DiskFullException e) {
-            overwrite(disk, path, IdentityFile.encodeAsDiverged(next, hasCustomLog));
+            DurableFiles.overwrite(disk, path, IdentityFile.encodeAsDiverged(next, hasCustomLog));
             return false;
-        }
-    }
-
-    private static void overwrite(Disk disk, Path path, byte[] text) throws IOException {
-        try (Disk.File file = disk.open(path)) {
-            file.write(ByteBuffer.wrap(text), 0);
-            file.truncate(text.length);
-            file.sync();
         }
     }
 }

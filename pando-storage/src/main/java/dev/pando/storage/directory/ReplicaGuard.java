@@ -26,12 +26,7 @@ final class ReplicaGuard {
         if (host == null) {
             return disk.lock(directory.resolve(LockFiles.LOCK));
         }
-        Disk.Lock lock;
-        try {
-            lock = disk.lock(host.resolve(LockFiles.LOCK));
-        } catch (DataDirectoryInUseException e) {
-            throw DataDirectoryInUseException.ofHost(host.resolve(LockFiles.LOCK));
-        }
+        Disk.Lock lock = HostLayout.lock(disk, host);
         try {
             if (HostLayout.hasUnreplayedJournal(disk, host)) {
                 throw new StorageException(directory + " may be out of date, because the journal of its host in " + host

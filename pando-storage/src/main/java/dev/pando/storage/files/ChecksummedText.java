@@ -1,6 +1,7 @@
 package dev.pando.storage.files;
 
 import dev.pando.storage.Disk;
+import dev.pando.storage.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -48,6 +49,21 @@ public record ChecksummedText(String format, List<String> lines) {
             int length = file.read(bytes, 0);
             return Arrays.copyOf(bytes.array(), length);
         }
+    }
+
+    /** Returns the text of a file; null if the file is corrupt, or has another title or format. */
+    public static @Nullable ChecksummedText read(Disk disk, Path path, String title, String format) throws IOException {
+        ChecksummedText text = decode(read(disk, path), title);
+        return text != null && text.format().equals(format) ? text : null;
+    }
+
+    /** Like {@link #read(Disk, Path, String, String)}, but throws instead of returning null. */
+    public static ChecksummedText readIntact(Disk disk, Path path, String title, String format) throws IOException {
+        ChecksummedText text = read(disk, path, title, format);
+        if (text == null) {
+            throw new StorageException("It is corrupt, or has a newer format.");
+        }
+        return text;
     }
 
     /** @throws IllegalArgumentException if no line has this name */

@@ -8,7 +8,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Replaces files and deletes directory trees so that a crash at any point is recoverable. Stateless. */
+/** Writes small files and deletes directory trees. Each method that changes the disk says what is durable. Stateless. */
 public final class DurableFiles {
     /** Ends the name of a file that is still being written. */
     public static final String UNFINISHED = ".new";
@@ -31,6 +31,31 @@ public final class DurableFiles {
         }
         disk.rename(unfinished, directory.resolve(name));
         disk.syncDirectory(directory);
+    }
+
+    /** Durably overwrites an existing file in place. A crash may tear it. */
+    public static void overwrite(Disk disk, Path path, byte[] content) throws IOException {
+        try (Disk.File file = disk.open(path)) {
+            file.write(ByteBuffer.wrap(content), 0);
+            file.truncate(content.length);
+            file.sync();
+        }
+    }
+
+    /** Creates a file, or overwrites it in place. A crash may tear the file, or undo the write. */
+    public static void overwriteWithoutSync(Disk disk, Path path, byte[] content) throws IOException {
+        try (Disk.File file = disk.exists(path) ? disk.open(path) : disk.create(path)) {
+            file.write(ByteBuffer.wrap(content), 0);
+            if (file.size() > content.length) {
+                file.truncate(content.length);
+            }
+        }
+    }
+
+    public static long sizeOf(Disk disk, Path path) throws IOException {
+        try (Disk.File file = disk.open(path)) {
+            return file.size();
+        }
     }
 
     /** Deletes a file or a directory tree, if it exists. The caller must fsync the parent directory. */

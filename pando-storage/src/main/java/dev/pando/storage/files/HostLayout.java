@@ -1,8 +1,10 @@
 package dev.pando.storage.files;
 
+import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.Disk;
 import dev.pando.storage.FileDisk;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.internal.LockFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,6 +54,16 @@ public final class HostLayout {
         Path parent = directory.getParent();
         Path host = parent != null && parent.endsWith(folder) ? parent.getParent() : null;
         return host != null && disk.exists(host.resolve(IDENTITY)) ? host : null;
+    }
+
+    /** @throws DataDirectoryInUseException if the host is running, or an offline tool has locked its directory */
+    public static Disk.Lock lock(Disk disk, Path host) throws IOException {
+        Path file = host.resolve(LockFiles.LOCK);
+        try {
+            return disk.lock(file);
+        } catch (DataDirectoryInUseException e) {
+            throw DataDirectoryInUseException.ofHost(file);
+        }
     }
 
     /** Returns whether a host's journal must be replayed before its replicas' files are used. */

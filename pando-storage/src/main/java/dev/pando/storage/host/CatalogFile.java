@@ -7,7 +7,6 @@ import dev.pando.storage.files.ChecksummedText;
 import dev.pando.storage.files.DurableFiles;
 import dev.pando.storage.store.UnknownFormatException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -72,12 +71,7 @@ record CatalogFile(Disk disk, Path catalog, ReplicaName name) {
             if (!disk.exists(path())) {
                 throw e;
             }
-            byte[] bytes = encode(record);
-            try (Disk.File file = disk.open(path())) {
-                file.write(ByteBuffer.wrap(bytes), 0);
-                file.truncate(bytes.length);
-                file.sync();
-            }
+            DurableFiles.overwrite(disk, path(), encode(record));
         }
     }
 

@@ -93,13 +93,13 @@ public final class Fences {
 
     public void unfenceHost() throws StorageException {
         hostFence = null;
-        delete(HOST_FILE);
+        host.deleteInCatalog(HOST_FILE);
     }
 
     void forget(ReplicaRecord replica) throws StorageException {
         Standing forgotten = standings.remove(replica.number());
         if (forgotten != null) {
-            delete(replica.number() + SUFFIX);
+            host.deleteInCatalog(replica.number() + SUFFIX);
         }
     }
 
@@ -114,16 +114,9 @@ public final class Fences {
         });
     }
 
-    private void delete(String name) throws StorageException {
-        host.runChange(() -> {
-            disk.delete(directory.resolve(name));
-            disk.syncDirectory(directory);
-        });
-    }
-
     private static Standing readStanding(Disk disk, Path path) {
         try {
-            ChecksummedText text = read(disk, path);
+            ChecksummedText text = ChecksummedText.readIntact(disk, path, TITLE, FORMAT);
             return new Standing(
                     Standing.Kind.valueOf(text.required("kind")),
                     ClusterId.parse(text.required("cluster")),
@@ -137,7 +130,7 @@ public final class Fences {
 
     private static HostFence readHostFence(Disk disk, Path path) {
         try {
-            ChecksummedText text = read(disk, path);
+            ChecksummedText text = ChecksummedText.readIntact(disk, path, TITLE, FORMAT);
             return new HostFence(
                     HostFence.Kind.valueOf(text.required("kind")),
                     text.required("other"),
@@ -145,13 +138,5 @@ public final class Fences {
         } catch (IOException | IllegalArgumentException e) {
             return new HostFence(HostFence.Kind.UNREADABLE, "", List.of());
         }
-    }
-
-    private static ChecksummedText read(Disk disk, Path path) throws IOException {
-        ChecksummedText text = ChecksummedText.decode(ChecksummedText.read(disk, path), TITLE);
-        if (text == null || !text.format().equals(FORMAT)) {
-            throw new StorageException(path + " is corrupt, or has a newer format.");
-        }
-        return text;
     }
 }

@@ -2,12 +2,12 @@ package dev.pando.storage.host;
 
 import dev.pando.storage.Disk;
 import dev.pando.storage.StorageException;
+import dev.pando.storage.checksum.Checksum;
 import dev.pando.storage.files.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * The file in which a host keeps the fleet's metadata while it replaces its replica of the metadata group.
@@ -16,20 +16,10 @@ import java.util.zip.CRC32C;
  * last record of a group's name, so it must outlast that replica. The file holds the format, the CRC32C of the content,
  * and the content. One thread at a time uses it.
  */
-public final class FormerMetadataFile {
+public record FormerMetadataFile(HostDirectory host, Disk disk, Path directory) {
     private static final String NAME = "former.metadata";
     private static final int FORMAT = 1;
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
-
-    private final HostDirectory host;
-    private final Disk disk;
-    private final Path directory;
-
-    FormerMetadataFile(HostDirectory host, Disk disk, Path directory) {
-        this.host = host;
-        this.disk = disk;
-        this.directory = directory;
-    }
 
     public Path path() {
         return directory.resolve(NAME);
@@ -45,7 +35,7 @@ public final class FormerMetadataFile {
             int length = file.read(bytes, 0);
             if (length >= HEADER_BYTES && bytes.getInt(0) == FORMAT) {
                 ByteBuffer content = bytes.slice(HEADER_BYTES, length - HEADER_BYTES);
-                if (bytes.getInt(Integer.BYTES) == checksum(content)) {
+                if (bytes.getInt(Integer.BYTES) == Checksum.of(bytes, HEADER_BYTES, length)) {
                     return Optional.of(content);
                 }
             }
@@ -57,23 +47,12 @@ public final class FormerMetadataFile {
     public void write(byte[] content) throws StorageException {
         ByteBuffer bytes = ByteBuffer.allocate(HEADER_BYTES + content.length)
                 .putInt(FORMAT)
-                .putInt(checksum(ByteBuffer.wrap(content)))
+                .putInt(Checksum.of(ByteBuffer.wrap(content), 0, content.length))
                 .put(content);
-        host.runChange(() -> {
-            DurableFiles.replace(disk, directory, NAME, bytes.array());
-        });
+        host.runChange(() -> DurableFiles.replace(disk, directory, NAME, bytes.array()));
     }
 
     public void delete() throws StorageException {
-        host.runChange(() -> {
-            disk.delete(path());
-            disk.syncDirectory(directory);
-        });
-    }
-
-    private static int checksum(ByteBuffer content) {
-        CRC32C crc = new CRC32C();
-        crc.update(content.duplicate());
-        return (int) crc.getValue();
+        host.deleteInCatalog(NAME);
     }
 }

@@ -10,7 +10,6 @@ import dev.pando.storage.directory.Identity;
 import dev.pando.storage.files.DirectoryCheck;
 import dev.pando.storage.files.HostLayout;
 import dev.pando.storage.internal.DiskCall;
-import dev.pando.storage.internal.LockFiles;
 import dev.pando.storage.store.Notices;
 import dev.pando.storage.store.StorageFullException;
 import java.io.IOException;
@@ -114,7 +113,7 @@ public final class HostDirectory implements AutoCloseable {
             HostIdentityFile.Content unused =
                     HostIdentityFile.read(disk, directory); // rejects a directory before changing it
             disk.createDirectories(directory);
-            Disk.Lock lock = disk.lock(directory.resolve(LockFiles.LOCK));
+            Disk.Lock lock = HostLayout.lock(disk, directory);
             try {
                 return new HostDirectory(disk, directory, lock, newHostId, notices);
             } catch (IOException | RuntimeException | Error e) {
@@ -122,7 +121,7 @@ public final class HostDirectory implements AutoCloseable {
                 throw e;
             }
         } catch (DataDirectoryInUseException e) {
-            throw DataDirectoryInUseException.ofHost(directory.resolve(LockFiles.LOCK));
+            throw e;
         } catch (IOException e) {
             throw describe(directory, e);
         }
@@ -188,10 +187,8 @@ public final class HostDirectory implements AutoCloseable {
         synchronized (placement) {
             checkInPlace();
             placement.forget(directory.resolve(HostLayout.IDENTITY));
-            fleet = change(() -> {
-                HostIdentityFile.writeFleet(disk, directory, id, changed);
-                return changed;
-            });
+            runChange(() -> HostIdentityFile.writeFleet(disk, directory, id, changed));
+            fleet = changed;
             checkInPlace(); // records the new file
         }
     }
@@ -253,10 +250,7 @@ public final class HostDirectory implements AutoCloseable {
      * @throws StorageException if the record has been forgotten, or cannot be written
      */
     public void save(ReplicaRecord record) throws StorageException {
-        change(() -> {
-            catalog.save(record);
-            return record;
-        });
+        runChange(() -> catalog.save(record));
     }
 
     /** Returns the replica's data directory, which the replica creates. */
@@ -279,20 +273,16 @@ public final class HostDirectory implements AutoCloseable {
      * @param through the disk through which the replica wrote its files
      */
     public void deleteFiles(ReplicaRecord record, Disk through) throws StorageException {
-        change(() -> {
+        runChange(() -> {
             DataDirectory.delete(through, pathOf(record));
             through.syncDirectory(replicas);
-            return record;
         });
     }
 
     /** Like {@link #deleteFiles}, and then durably deletes the record. Idempotent. */
     public void forget(ReplicaRecord record, Disk through) throws StorageException {
         deleteFiles(record, through);
-        change(() -> {
-            catalog.forget(record);
-            return record;
-        });
+        runChange(() -> catalog.forget(record));
         fences.forget(record);
     }
 
@@ -319,6 +309,15 @@ public final class HostDirectory implements AutoCloseable {
         } finally {
             changes.writeLock().unlock();
         }
+    }
+
+    /** Durably deletes a file that is kept beside the catalog's records, if it exists. */
+    void deleteInCatalog(String name) throws StorageException {
+        Path folder = directory.resolve(HostLayout.CATALOG);
+        runChange(() -> {
+            disk.delete(folder.resolve(name));
+            disk.syncDirectory(folder);
+        });
     }
 
     /** A change of the directory's files that has no result. */

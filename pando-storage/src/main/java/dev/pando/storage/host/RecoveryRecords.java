@@ -71,10 +71,7 @@ public final class RecoveryRecords {
     /** Ends the alarm, even if its file cannot be deleted. */
     public void endConflict() throws StorageException {
         conflict = Optional.empty();
-        host.runChange(() -> {
-            disk.delete(directory.resolve(CONFLICT_FILE));
-            disk.syncDirectory(directory);
-        });
+        host.deleteInCatalog(CONFLICT_FILE);
     }
 
     private static String lines(String key, List<?> values) {
@@ -92,10 +89,7 @@ public final class RecoveryRecords {
             if (!disk.exists(path)) {
                 return Optional.empty();
             }
-            ChecksummedText text = ChecksummedText.decode(ChecksummedText.read(disk, path), TITLE);
-            if (text == null || !text.format().equals(FORMAT)) {
-                throw new StorageException("It is corrupt, or has a newer format.");
-            }
+            ChecksummedText text = ChecksummedText.readIntact(disk, path, TITLE, FORMAT);
             return Optional.of(parser.apply(text));
         } catch (IOException | IllegalArgumentException e) {
             notices.warn("{} cannot be read, and is ignored. {}", path, Failures.messageOf(e));

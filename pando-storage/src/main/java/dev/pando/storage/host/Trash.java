@@ -251,9 +251,7 @@ public final class Trash {
                         .mapToLong(name -> bytesIn(path.resolve(name)))
                         .sum();
             }
-            try (Disk.File file = disk.open(path)) {
-                return file.size();
-            }
+            return DurableFiles.sizeOf(disk, path);
         } catch (IOException e) {
             return 0;
         }

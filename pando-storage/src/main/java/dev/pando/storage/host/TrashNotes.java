@@ -64,12 +64,7 @@ record TrashNotes(Disk disk, Path directory) {
     }
 
     private ChecksummedText readText(String file) throws IOException {
-        Path path = directory.resolve(file);
-        ChecksummedText text = ChecksummedText.decode(ChecksummedText.read(disk, path), TITLE);
-        if (text == null || !text.format().equals(FORMAT)) {
-            throw new IOException(path + " is corrupt, or has a newer format.");
-        }
-        return text;
+        return ChecksummedText.readIntact(disk, directory.resolve(file), TITLE, FORMAT);
     }
 
     private void writeText(String file, String lines) throws IOException {

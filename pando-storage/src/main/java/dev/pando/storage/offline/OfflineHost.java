@@ -179,9 +179,7 @@ public final class OfflineHost {
         long bytes = 0;
         for (String name : disk.list(directory)) {
             if (!DurableFiles.isDirectory(disk, directory.resolve(name))) {
-                try (Disk.File file = disk.open(directory.resolve(name))) {
-                    bytes += file.size();
-                }
+                bytes += DurableFiles.sizeOf(disk, directory.resolve(name));
             }
         }
         return bytes;

@@ -1,9 +1,8 @@
 package dev.pando.storage.offline;
 
-import dev.pando.storage.DataDirectoryInUseException;
 import dev.pando.storage.Disk;
+import dev.pando.storage.files.HostLayout;
 import dev.pando.storage.host.HostDirectory;
-import dev.pando.storage.internal.LockFiles;
 import dev.pando.storage.journal.Journal;
 import dev.pando.storage.store.Notices;
 import java.io.IOException;
@@ -14,12 +13,7 @@ record StoppedHost(HostDirectory directory, Journal.Replayed replayed, Disk.Lock
 
     /** Keeps all changes in memory. */
     static StoppedHost inMemory(Disk disk, Path path, Notices notices) throws IOException {
-        Disk.Lock lock;
-        try {
-            lock = disk.lock(path.resolve(LockFiles.LOCK));
-        } catch (DataDirectoryInUseException e) {
-            throw DataDirectoryInUseException.ofHost(path.resolve(LockFiles.LOCK));
-        }
+        Disk.Lock lock = HostLayout.lock(disk, path);
         try {
             return open(new ScratchDisk(disk), path, notices, lock);
         } catch (IOException | RuntimeException | Error e) {

@@ -5,7 +5,6 @@ import dev.pando.storage.Disk;
 import dev.pando.storage.files.ChecksummedText;
 import dev.pando.storage.files.DurableFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -61,8 +60,8 @@ public final class AppliedFile {
         if (!disk.exists(path)) {
             return NO_BOUNDS;
         }
-        ChecksummedText text = ChecksummedText.decode(ChecksummedText.read(disk, path), TITLE);
-        if (text == null || !text.format().equals(FORMAT)) {
+        ChecksummedText text = ChecksummedText.read(disk, path, TITLE, FORMAT);
+        if (text == null) {
             return NO_BOUNDS;
         }
         boolean isSameCluster = cluster.equals(text.optional(CLUSTER)); // a recovery changes the cluster id
@@ -141,23 +140,10 @@ public final class AppliedFile {
 
     /** Overwrites the file in place. Call {@link #sync} if the write must be durable. */
     public void write(Bounds bounds) throws IOException {
-        byte[] bytes = encode(bounds);
-        try (Disk.File file = openOrCreate()) {
-            file.write(ByteBuffer.wrap(bytes), 0);
-            if (file.size() > bytes.length) {
-                file.truncate(bytes.length);
-            }
-        }
+        DurableFiles.overwriteWithoutSync(disk, path, encode(bounds));
         if (!bounds.ceilings().isEmpty() && !disk.exists(marker())) {
             createMarker();
         }
-    }
-
-    private Disk.File openOrCreate() throws IOException {
-        if (disk.exists(path)) {
-            return disk.open(path);
-        }
-        return disk.create(path);
     }
 
     private void createMarker() throws IOException {

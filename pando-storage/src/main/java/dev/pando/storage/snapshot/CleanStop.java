@@ -75,10 +75,10 @@ public record CleanStop(String cluster, long snapshotIndex, long index, long ter
      */
     public static @Nullable CleanStop takeFrom(Disk disk, Path directory) throws IOException {
         Path path = directory.resolve(FILE_NAME);
-        ChecksummedText text = ChecksummedText.decode(ChecksummedText.read(disk, path), TITLE);
+        ChecksummedText text = ChecksummedText.read(disk, path, TITLE, FORMAT);
         disk.delete(path);
         disk.syncDirectory(directory);
-        if (text == null || !text.format().equals(FORMAT)) {
+        if (text == null) {
             return null;
         }
         if (!text.values(FILE).equals(describeFiles(disk, directory))) {

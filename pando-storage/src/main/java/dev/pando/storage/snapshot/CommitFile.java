@@ -5,8 +5,8 @@ import dev.pando.core.TermRun;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.storage.Disk;
 import dev.pando.storage.files.ChecksummedText;
+import dev.pando.storage.files.DurableFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -40,12 +40,7 @@ public final class CommitFile {
     public void write(long index, long term) throws IOException {
         List<String> lines = List.of(TITLE + FORMAT, CLUSTER + " " + cluster, INDEX + " " + index, TERM + " " + term);
         byte[] bytes = ChecksummedText.encode(String.join("\n", lines) + "\n");
-        try (Disk.File file = disk.exists(path) ? disk.open(path) : disk.create(path)) {
-            file.write(ByteBuffer.wrap(bytes), 0);
-            if (file.size() > bytes.length) {
-                file.truncate(bytes.length);
-            }
-        }
+        DurableFiles.overwriteWithoutSync(disk, path, bytes);
     }
 
     /** Returns the log with the recorded commit index, or unchanged if the file proves no higher one. */
@@ -53,8 +48,8 @@ public final class CommitFile {
         if (!disk.exists(path)) {
             return log;
         }
-        ChecksummedText text = ChecksummedText.decode(ChecksummedText.read(disk, path), TITLE);
-        if (text == null || !text.format().equals(FORMAT) || !cluster.equals(text.optional(CLUSTER))) {
+        ChecksummedText text = ChecksummedText.read(disk, path, TITLE, FORMAT);
+        if (text == null || !cluster.equals(text.optional(CLUSTER))) {
             return log;
         }
         long index = number(text, INDEX);

@@ -54,17 +54,6 @@ public record LogOptions(
         random = random instanceof SynchronizedRandom ? random : new SynchronizedRandom(random);
     }
 
-    /** Creates options with which all segments have {@code segmentBytes}. */
-    public LogOptions(
-            int segmentBytes,
-            Executor background,
-            RandomGenerator random,
-            int highestLevel,
-            int unfilledFrom,
-            Notices notices) {
-        this(segmentBytes, background, random, highestLevel, unfilledFrom, notices, 0);
-    }
-
     /** Synchronizes a generator, because the log writer and the snapshot threads share it. */
     private record SynchronizedRandom(RandomGenerator source) implements RandomGenerator {
         @Override
@@ -83,7 +72,8 @@ public record LogOptions(
                 SECURE_RANDOM,
                 ProtocolLevel.HIGHEST,
                 UNFILLED_FROM,
-                Notices.LOGGED);
+                Notices.LOGGED,
+                /* firstSegmentBytes= */ 0);
     }
 
     public LogOptions withSegmentBytes(int bytes) {

@@ -44,7 +44,8 @@ class DryRunNoticesTest {
             new SplittableRandom(3),
             LogOptions.defaults().highestLevel(),
             LogOptions.UNFILLED_FROM,
-            collected);
+            collected,
+            /* firstSegmentBytes= */ 0);
 
     @Test
     void a_change_on_an_overlay_is_logged_as_a_dry_run() throws IOException {

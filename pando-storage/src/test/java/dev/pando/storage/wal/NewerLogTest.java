@@ -15,7 +15,6 @@ import dev.pando.storage.snapshot.TestSnapshot;
 import dev.pando.storage.store.Finding;
 import dev.pando.storage.store.LogOptions;
 import dev.pando.storage.store.LogStore;
-import dev.pando.storage.store.Notices;
 import dev.pando.storage.store.UnknownFormatException;
 import dev.pando.storage.testing.LogStoreContract;
 import dev.pando.storage.testing.MemoryDisk;
@@ -47,8 +46,10 @@ class NewerLogTest {
                     + " maxProtocolLevel below that level.";
 
     private static LogOptions supporting(int level) {
-        return new LogOptions(
-                8 << 10, Runnable::run, new SplittableRandom(42), level, LogOptions.UNFILLED_FROM, Notices.LOGGED);
+        return LogOptions.defaults()
+                .withSegmentBytes(8 << 10)
+                .withRandom(new SplittableRandom(42))
+                .withHighestLevel(level);
     }
 
     private static LogStore open(MemoryDisk disk, int highestLevel) throws IOException {
