@@ -10,12 +10,7 @@ import dev.pando.http.request.Route;
 import java.util.List;
 
 /** The health probes of a member. */
-final class HealthEndpoints {
-    private final Member member;
-
-    HealthEndpoints(Member member) {
-        this.member = member;
-    }
+record HealthEndpoints(Member member) {
 
     List<Route> routes() {
         return List.of(Route.open("GET", "/health/live", this::live), Route.open("GET", "/health/ready", this::ready));

@@ -35,18 +35,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** The endpoints of the map, which are available if the member runs a replicated key-value map. */
-public final class MapEndpoints {
+public record MapEndpoints(ServerContext service, Map<WatchedMap, MapChanges> changes, LogEventIds ids) {
     public static final String KEY_PATH = "/map/{key}";
-
-    private final ServerContext service;
-    private final Map<WatchedMap, MapChanges> changes;
-    private final LogEventIds ids;
-
-    MapEndpoints(ServerContext service, Map<WatchedMap, MapChanges> changes, LogEventIds ids) {
-        this.service = service;
-        this.changes = changes;
-        this.ids = ids;
-    }
 
     List<Route> routes() {
         QuotaEndpoints quota =

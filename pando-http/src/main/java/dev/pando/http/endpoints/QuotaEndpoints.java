@@ -13,18 +13,11 @@ import java.util.function.Function;
 /**
  * The {@code /quota} endpoints, which read and change the limit on a map's size. Each responds with the map's usage. In
  * JSON, a null limit means unlimited. {@link MapEndpoints} declares the routes. Thread-safe.
+ *
+ * @param quota returns the quota of the map that a request selects
  */
-final class QuotaEndpoints {
+record QuotaEndpoints(ServerContext service, Function<Exchange, Quota> quota) {
     private static final String LIMIT = "quotaBytes";
-
-    private final ServerContext service;
-    private final Function<Exchange, Quota> quota;
-
-    /** @param quota returns the quota of the map that a request selects */
-    QuotaEndpoints(ServerContext service, Function<Exchange, Quota> quota) {
-        this.service = service;
-        this.quota = quota;
-    }
 
     void get(Exchange exchange) {
         Quota ofMap = quota.apply(exchange);

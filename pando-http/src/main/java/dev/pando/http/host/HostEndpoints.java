@@ -21,23 +21,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** The endpoints for a host's status, its list of groups and its health probes. None of them wakes an idle group. */
-final class HostEndpoints {
+record HostEndpoints(Host host, GroupApis groups) {
     private static final long DEFAULT_PAGE_GROUPS = 100;
     private static final long MAX_PAGE_GROUPS = 1_000;
-
-    private final Host host;
-    private final GroupApis groups;
 
     /** What one host has of the groups that run on this one. */
     private static final class Share {
         private int replicas;
         private int leaders;
         private int unreachable;
-    }
-
-    HostEndpoints(Host host, GroupApis groups) {
-        this.host = host;
-        this.groups = groups;
     }
 
     List<Route> routes() {

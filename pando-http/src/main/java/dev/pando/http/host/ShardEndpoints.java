@@ -26,16 +26,8 @@ import java.util.function.Function;
  * The endpoints for the keys of a sharded map, which any host serves. Sessions and watches belong to one group, so they
  * are available only under that group's path.
  */
-final class ShardEndpoints {
+record ShardEndpoints(ServerResources resources, Map<String, ShardClients> shards) {
     private static final String GROUP_HEADER = "Pando-Group";
-
-    private final ServerResources resources;
-    private final Map<String, ShardClients> shards;
-
-    ShardEndpoints(ServerResources resources, Map<String, ShardClients> shards) {
-        this.resources = resources;
-        this.shards = shards;
-    }
 
     List<Route> routes() {
         return List.of(

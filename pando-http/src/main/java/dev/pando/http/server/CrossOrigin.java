@@ -9,15 +9,9 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 
 /** Implements CORS, so that web pages from allowed {@link Origins} can call commands and queries. Thread-safe. */
-final class CrossOrigin {
+record CrossOrigin(Set<String> allowed) {
     private static final Pattern CALL = Pattern.compile("(/groups/[^/]+)?/services/[^/]+/(commands|queries)/[^/]+");
     private static final String PREFLIGHT_MAX_AGE_SECONDS = "600";
-
-    private final Set<String> allowed;
-
-    CrossOrigin(Set<String> allowed) {
-        this.allowed = allowed;
-    }
 
     static boolean isCall(Request request) {
         return CALL.matcher(String.valueOf(request.getHttpURI().getPath())).matches();
