@@ -3,13 +3,18 @@ package dev.pando.micrometer;
 import dev.pando.Host;
 import dev.pando.HostStatus;
 import dev.pando.HostStatus.Conditions;
+import dev.pando.HostStatus.RecoveryState;
 import dev.pando.HostStatus.Replicas;
+import dev.pando.HostStatus.Storage;
 import dev.pando.HostStatus.Totals;
+import dev.pando.HostStatus.Worst;
 import dev.pando.Member;
 import dev.pando.StoreMetrics;
 import dev.pando.Usage;
+import dev.pando.Vitals.Network;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -25,6 +30,8 @@ final class HostMeters {
     private final MeterRegistry registry;
     private final Host host;
     private final MeterSet<HostMeters> meters;
+    private final PartMeters<HostMeters, HostStatus> all;
+    private final PartMeters<HostMeters, Totals> totals;
 
     // Guarded by this.
     private @Nullable HostStatus status;
@@ -34,6 +41,8 @@ final class HostMeters {
         this.registry = registry;
         this.host = host;
         this.meters = new MeterSet<>(registry, this, tags);
+        this.all = new PartMeters<>(meters, name(""), HostMeters::status);
+        this.totals = all.of(HostStatus::totals);
     }
 
     void register() {
@@ -45,7 +54,7 @@ final class HostMeters {
         stores();
         network();
         recovery();
-        AccessMeters.register(meters, name("access."), m -> m.status().access());
+        AccessMeters.register(all.of(HostStatus::access), "access.");
         FleetGauge.all(host.address()).forEach(this::fleet);
     }
 
@@ -70,116 +79,87 @@ final class HostMeters {
         state("running", Replicas::running);
         state("stopped", Replicas::stopped);
         state("failed", Replicas::failed);
-        gauge(
-                "replicas.limit",
-                null,
-                "Most replicas that the host accepts.",
-                s -> s.replicas().limit());
-        total("elections", null, "Elections that the replicas have started.", Totals::elections);
-        total("leader.changes", null, "Leader changes that the replicas have observed.", Totals::leaderChanges);
+        all.of(HostStatus::replicas).gauge("replicas.limit", "Most replicas that the host accepts.", Replicas::limit);
+        totals.counter("elections", "Elections that the replicas have started.", Totals::elections);
+        totals.counter("leader.changes", "Leader changes that the replicas have observed.", Totals::leaderChanges);
     }
 
     private void conditions() {
-        condition("leaders", "Replicas that lead their group.", Conditions::leading);
-        condition(
+        PartMeters<HostMeters, Conditions> conditions = all.of(HostStatus::conditions);
+        conditions.gauge("leaders", "Replicas that lead their group.", Conditions::leading);
+        conditions.gauge(
                 "leaders.degraded",
                 "Leaders with a member that is unreachable, stalled, repairing or unhealthy.",
                 Conditions::degraded);
-        condition(
+        conditions.gauge(
                 "leaders.without.spare",
                 "Leaders of three or more voters that would lose the quorum with one more failure.",
                 Conditions::withoutSpare);
-        condition(
+        conditions.gauge(
                 "replicas.quiescent",
                 "Replicas that have stopped ticking because their group is idle.",
                 Conditions::quiescent);
-        condition("replicas.leaderless", "Running replicas that know of no leader.", Conditions::leaderless);
-        condition(
+        conditions.gauge("replicas.leaderless", "Running replicas that know of no leader.", Conditions::leaderless);
+        conditions.gauge(
                 "replicas.unavailable",
                 "Running replicas that reach no leader with a quorum.",
                 Conditions::unavailable);
-        condition(
+        conditions.gauge(
                 "replicas.unready",
                 "Running replicas that cannot serve commands and reads, for any reason.",
                 Conditions::unready);
-        condition("replicas.halted", "Replicas with a halted state machine.", Conditions::halted);
-        condition(
+        conditions.gauge("replicas.halted", "Replicas with a halted state machine.", Conditions::halted);
+        conditions.gauge(
                 "replicas.diverged",
                 "Replicas whose command results have differed from those of a current member.",
                 Conditions::diverged);
-        condition(
+        conditions.gauge(
                 "replicas.partly.compared",
                 "Replicas whose command results are compared only in part with another member's.",
                 Conditions::partlyCompared);
-        condition(
+        conditions.gauge(
                 "replicas.failing",
                 "Replicas with an ongoing failure, such as failing snapshots.",
                 Conditions::failing);
     }
 
     private void entries() {
-        total("appends", null, "Committed application entries that reached the replicas.", Totals::appends);
-        total("appended", BYTES, "Size of the committed application entries.", Totals::appendedBytes);
+        PartMeters<HostMeters, Worst> worst = all.of(HostStatus::worst);
+        totals.counter("appends", "Committed application entries that reached the replicas.", Totals::appends);
+        totals.counterOfBytes("appended", "Size of the committed application entries.", Totals::appendedBytes);
         timer(
                 "commit",
                 "Time from appending entries to a leader's log until they are committed.",
                 Totals::commits,
                 Totals::commitMicros);
         slowest("commit.slowest", s -> s.worst().commitP99Micros());
-        gauge(
-                "worst.lag",
-                null,
-                "Most entries by which a member lags behind a leader on this host.",
-                s -> s.worst().lag());
-        gauge(
-                "worst.unapplied",
-                null,
-                "Most committed entries that a replica has yet to apply.",
-                s -> s.worst().unapplied());
+        worst.gauge("worst.lag", "Most entries by which a member lags behind a leader on this host.", Worst::lag);
+        worst.gauge("worst.unapplied", "Most committed entries that a replica has yet to apply.", Worst::unapplied);
     }
 
     private void storage() {
+        PartMeters<HostMeters, Storage> storage = all.of(HostStatus::storage);
         timer("sync", "Duration of the replicas' log writes, including fsync.", Totals::syncs, Totals::syncMicros);
         slowest("sync.slowest", s -> s.worst().syncP99Micros());
-        total("written", BYTES, "Bytes of entries written to the replicas' logs.", Totals::writtenBytes);
-        gauge(
+        totals.counterOfBytes("written", "Bytes of entries written to the replicas' logs.", Totals::writtenBytes);
+        storage.gauge(
                 "disk.stalled",
-                null,
                 "1 if a write has waited for more than half an election timeout, otherwise 0.",
-                s -> s.storage().isStalled() ? 1 : 0);
-        counter(
-                "journal.commits",
-                null,
-                "Batches written to the journal, each with one fsync.",
-                s -> s.storage().journalCommits());
-        counter(
-                "journal.written",
-                BYTES,
-                "Bytes written to the journal.",
-                s -> s.storage().journalBytes());
-        counter(
+                s -> s.isStalled() ? 1 : 0);
+        storage.counter(
+                "journal.commits", "Batches written to the journal, each with one fsync.", Storage::journalCommits);
+        storage.counterOfBytes("journal.written", "Bytes written to the journal.", Storage::journalBytes);
+        storage.counter(
                 "journal.checkpoints",
-                null,
                 "Checkpoints, which fsync the replicas' files to free journal space.",
-                s -> s.storage().checkpoints());
-        gauge(
-                "log.size",
-                BYTES,
-                "Size of the running replicas' logs.",
-                s -> s.storage().logBytes());
-        gauge(
-                "snapshot.size",
-                BYTES,
-                "Size of the running replicas' snapshots.",
-                s -> s.storage().snapshotBytes());
-        total("snapshots.taken", null, "Snapshots that the replicas have taken.", Totals::snapshotsTaken);
-        total(
-                "snapshots.received",
-                null,
-                "Snapshots received from other hosts and installed.",
-                Totals::snapshotsReceived);
-        total("scrubbed", BYTES, "Bytes read by the background scan for corruption.", Totals::scrubbedBytes);
-        total("repairs", null, "Repairs of corrupt data on disk while a replica was running.", Totals::repairs);
+                Storage::checkpoints);
+        storage.bytes("log.size", "Size of the running replicas' logs.", Storage::logBytes);
+        storage.bytes("snapshot.size", "Size of the running replicas' snapshots.", Storage::snapshotBytes);
+        totals.counter("snapshots.taken", "Snapshots that the replicas have taken.", Totals::snapshotsTaken);
+        totals.counter(
+                "snapshots.received", "Snapshots received from other hosts and installed.", Totals::snapshotsReceived);
+        totals.counterOfBytes("scrubbed", "Bytes read by the background scan for corruption.", Totals::scrubbedBytes);
+        totals.counter("repairs", "Repairs of corrupt data on disk while a replica was running.", Totals::repairs);
     }
 
     private void quotas() {
@@ -231,74 +211,39 @@ final class HostMeters {
     }
 
     private void network() {
-        gauge(
-                "peers",
-                null,
-                "Other hosts to which a connection is open.",
-                s -> s.connectedHosts().size());
-        gauge(
-                "connections",
-                null,
-                "Open connections to hosts and clients.",
-                s -> s.network().connections());
-        counter(
-                "sent",
-                BYTES,
-                "Bytes sent over all connections.",
-                s -> s.network().sentBytes());
-        counter(
-                "received",
-                BYTES,
-                "Bytes received over all connections.",
-                s -> s.network().receivedBytes());
+        PartMeters<HostMeters, Network> network = all.of(HostStatus::network);
+        all.of(HostStatus::connectedHosts).gauge("peers", "Other hosts to which a connection is open.", List::size);
+        network.gauge("connections", "Open connections to hosts and clients.", Network::connections);
+        network.counterOfBytes("sent", "Bytes sent over all connections.", Network::sentBytes);
+        network.counterOfBytes("received", "Bytes received over all connections.", Network::receivedBytes);
     }
 
     private void recovery() {
-        gauge(
+        PartMeters<HostMeters, RecoveryState> recovery = all.of(HostStatus::recovery);
+        recovery.gauge(
                 "fenced",
-                null,
                 "1 if the host runs no replicas because its directory or fleet may be a copy, otherwise 0.",
-                s -> s.recovery().isFenced() ? 1 : 0);
-        gauge(
+                s -> s.isFenced() ? 1 : 0);
+        recovery.gauge(
                 "recovery.conflict",
-                null,
                 "1 if moved or recovered hosts run beside their originals, otherwise 0.",
-                s -> s.recovery().hasConflict() ? 1 : 0);
-        gauge(
+                s -> s.hasConflict() ? 1 : 0);
+        recovery.gauge(
                 "replicas.fenced",
-                null,
                 "Stopped replicas that the host does not allow to run.",
-                s -> s.recovery().fencedReplicas());
-        gauge(
+                RecoveryState::fencedReplicas);
+        recovery.gauge(
                 "replicas.pending",
-                null,
                 "Fenced replicas that wait for the metadata group to decide, as after a recovery.",
-                s -> s.recovery().pendingReplicas());
-        gauge(
+                RecoveryState::pendingReplicas);
+        recovery.gauge(
                 "replicas.orphaned",
-                null,
                 "Fenced replicas whose cluster has lost its name.",
-                s -> s.recovery().orphanedReplicas());
-        gauge(
-                "trash.replicas",
-                null,
-                "Replicas in the trash.",
-                s -> s.recovery().trashedReplicas());
-        gauge(
-                "trash.size",
-                BYTES,
-                "Size of the replicas in the trash.",
-                s -> s.recovery().trashBytes());
-        gauge(
-                "fleet.groups.lost",
-                null,
-                "Groups whose hosts have all been given up.",
-                s -> s.recovery().lostGroups());
-        gauge(
-                "fleet.groups.conflicting",
-                null,
-                "Names that several clusters claim.",
-                s -> s.recovery().conflicts());
+                RecoveryState::orphanedReplicas);
+        recovery.gauge("trash.replicas", "Replicas in the trash.", RecoveryState::trashedReplicas);
+        recovery.bytes("trash.size", "Size of the replicas in the trash.", RecoveryState::trashBytes);
+        recovery.gauge("fleet.groups.lost", "Groups whose hosts have all been given up.", RecoveryState::lostGroups);
+        recovery.gauge("fleet.groups.conflicting", "Names that several clusters claim.", RecoveryState::conflicts);
     }
 
     private void fleet(FleetGauge gauge) {
@@ -316,22 +261,6 @@ final class HostMeters {
                         null,
                         "Replicas by their state tag: starting, running, stopped or failed.",
                         m -> value.applyAsLong(m.status().replicas()));
-    }
-
-    private void condition(String name, String description, ToLongFunction<Conditions> value) {
-        gauge(name, null, description, s -> value.applyAsLong(s.conditions()));
-    }
-
-    private void gauge(String name, @Nullable String unit, String description, ToLongFunction<HostStatus> value) {
-        meters.gauge(name(name), unit, description, m -> value.applyAsLong(m.status()));
-    }
-
-    private void total(String name, @Nullable String unit, String description, ToLongFunction<Totals> value) {
-        counter(name, unit, description, s -> value.applyAsLong(s.totals()));
-    }
-
-    private void counter(String name, @Nullable String unit, String description, ToLongFunction<HostStatus> value) {
-        meters.counter(name(name), unit, description, m -> value.applyAsLong(m.status()));
     }
 
     private void timer(String name, String description, ToLongFunction<Totals> count, ToLongFunction<Totals> micros) {

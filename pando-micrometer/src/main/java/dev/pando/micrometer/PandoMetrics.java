@@ -5,6 +5,12 @@ import dev.pando.RegisteredMachine;
 import dev.pando.Status;
 import dev.pando.Usage;
 import dev.pando.Vitals;
+import dev.pando.Vitals.Appends;
+import dev.pando.Vitals.Elections;
+import dev.pando.Vitals.Network;
+import dev.pando.Vitals.Storage;
+import dev.pando.Vitals.Waiting;
+import dev.pando.Vitals.Writes;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
@@ -75,15 +81,16 @@ public final class PandoMetrics implements MeterBinder {
 
     /** Registers the meters, and returns what removes them. */
     Runnable register(MeterRegistry registry) {
-        Binding binding = new Binding(new MeterSet<>(registry, member, tags), queryWait);
+        MeterSet<Member> meters = new MeterSet<>(registry, member, tags);
+        PartMeters<Member, Status> statuses = new PartMeters<>(meters, /* prefix= */ "", Member::status);
+        Binding binding = new Binding(meters, statuses, statuses.of(Status::vitals), queryWait);
         binding.consensus();
         binding.log();
         member.options().ifPresent(options -> options.machines().forEach(binding::state));
         binding.latencies();
         binding.traffic();
         if (member.group().isEmpty()) { // a host reports the policy of its replicas
-            AccessMeters.register(
-                    binding.meters, "pando.access.", m -> m.status().access());
+            AccessMeters.register(statuses.of(Status::access), "pando.access.");
         }
         PeerMeters peers = new PeerMeters(registry, member, tags);
         peers.follow(member.roster()); // a scrape may precede the first notification
@@ -91,16 +98,20 @@ public final class PandoMetrics implements MeterBinder {
         return () -> {
             following.close();
             peers.remove();
-            binding.meters.remove();
+            meters.remove();
         };
     }
 
     /** The meters registered with one registry. */
-    private record Binding(MeterSet<Member> meters, Duration queryWait) {
+    private record Binding(
+            MeterSet<Member> meters,
+            PartMeters<Member, Status> statuses,
+            PartMeters<Member, Vitals> vitals,
+            Duration queryWait) {
         void consensus() {
-            gauge("pando.term", "The latest term that the member has seen.", Status::term);
-            gauge("pando.leading", "1 if the member is the leader, otherwise 0.", PandoMetrics::isLeading);
-            gauge(
+            statuses.gauge("pando.term", "The latest term that the member has seen.", Status::term);
+            statuses.gauge("pando.leading", "1 if the member is the leader, otherwise 0.", PandoMetrics::isLeading);
+            statuses.gauge(
                     "pando.available",
                     "1 if, as far as the member knows, the cluster can commit appends, otherwise 0.",
                     status -> status.canCommit() ? 1 : 0);
@@ -119,35 +130,31 @@ public final class PandoMetrics implements MeterBinder {
                     null,
                     "Number of voters in the cluster.",
                     m -> m.roster().voters().size());
-            gauge(
+            statuses.gauge(
                     "pando.spare.voters",
                     "Number of voters that can fail without losing the quorum.",
                     Status::spareVoters);
-            counter(
-                    "pando.elections",
-                    "Elections that the member has started.",
-                    v -> v.elections().begun());
-            counter(
-                    "pando.leader.changes",
-                    "Leader changes that the member has observed.",
-                    v -> v.elections().leaders());
-            gauge(
+            PartMeters<Member, Elections> elections = vitals.of(Vitals::elections);
+            elections.counter("pando.elections", "Elections that the member has started.", Elections::begun);
+            elections.counter(
+                    "pando.leader.changes", "Leader changes that the member has observed.", Elections::leaders);
+            statuses.gauge(
                     "pando.machines.halted",
                     "1 if any state machine is halted on the member, otherwise 0.",
                     status ->
                             status.machines().filter(m -> m.haltedIndex() != 0).isPresent() ? 1 : 0);
-            gauge(
+            vitals.gauge(
                     "pando.machines.diverged",
                     "State machines that are under an alarm, because their results have differed.",
-                    status -> status.vitals().divergedMachines());
-            gauge(
+                    Vitals::divergedMachines);
+            statuses.gauge(
                     "pando.alarms",
                     "Alarms that wait for an operator.",
                     status -> status.alarms().size());
-            gauge(
+            vitals.gauge(
                     "pando.machines.partly.compared",
                     "State machines whose results are compared only in part with another member's.",
-                    status -> status.vitals().partlyComparedMachines());
+                    Vitals::partlyComparedMachines);
             for (Status.Failure.Kind kind : Status.Failure.Kind.values()) {
                 failing(kind);
             }
@@ -165,38 +172,26 @@ public final class PandoMetrics implements MeterBinder {
         }
 
         void log() {
-            gauge("pando.log.last", "Index of the last entry in the member's log.", Status::lastIndex);
-            gauge("pando.log.committed", "Highest log index known to be committed.", Status::commitIndex);
-            gauge("pando.log.applied", "Highest log index delivered to sessions and listeners.", Status::appliedIndex);
-            gauge(
-                    "pando.log.first",
-                    "Index of the first entry that is still stored.",
-                    s -> storage(s).firstIndex());
-            bytes("pando.log.size", "Size of the log on disk.", s -> storage(s).logBytes());
-            gauge(
-                    "pando.snapshot.index",
-                    "Last log index that the snapshot covers.",
-                    s -> storage(s).snapshotIndex());
-            bytes(
-                    "pando.snapshot.size",
-                    "Size of the snapshot on disk.",
-                    s -> storage(s).snapshotBytes());
-            counter(
-                    "pando.snapshots.taken",
-                    "Snapshots that the member has taken.",
-                    v -> v.storage().snapshotsTaken());
-            counter(
+            statuses.gauge("pando.log.last", "Index of the last entry in the member's log.", Status::lastIndex);
+            statuses.gauge("pando.log.committed", "Highest log index known to be committed.", Status::commitIndex);
+            statuses.gauge(
+                    "pando.log.applied",
+                    "Highest log index delivered to sessions and listeners.",
+                    Status::appliedIndex);
+            PartMeters<Member, Storage> storage = vitals.of(Vitals::storage);
+            storage.gauge("pando.log.first", "Index of the first entry that is still stored.", Storage::firstIndex);
+            storage.bytes("pando.log.size", "Size of the log on disk.", Storage::logBytes);
+            storage.gauge("pando.snapshot.index", "Last log index that the snapshot covers.", Storage::snapshotIndex);
+            storage.bytes("pando.snapshot.size", "Size of the snapshot on disk.", Storage::snapshotBytes);
+            storage.counter("pando.snapshots.taken", "Snapshots that the member has taken.", Storage::snapshotsTaken);
+            storage.counter(
                     "pando.snapshots.received",
                     "Snapshots received from other members and installed.",
-                    v -> v.storage().snapshotsReceived());
-            counterOfBytes(
-                    "pando.scrubbed",
-                    "Bytes read by the background scan for corruption.",
-                    v -> v.storage().scrubbedBytes());
-            counter(
-                    "pando.repairs",
-                    "Repairs of corrupt data on disk while the member was running.",
-                    v -> v.storage().repairs());
+                    Storage::snapshotsReceived);
+            storage.counterOfBytes(
+                    "pando.scrubbed", "Bytes read by the background scan for corruption.", Storage::scrubbedBytes);
+            storage.counter(
+                    "pando.repairs", "Repairs of corrupt data on disk while the member was running.", Storage::repairs);
         }
 
         void state(RegisteredMachine<?, ?> registered) {
@@ -241,63 +236,24 @@ public final class PandoMetrics implements MeterBinder {
         }
 
         void traffic() {
-            counter(
-                    "pando.appends",
-                    "Committed application entries.",
-                    v -> v.appends().count());
-            counterOfBytes(
-                    "pando.appended",
-                    "Bytes of committed application entries, with headers.",
-                    v -> v.appends().bytes());
-            counterOfBytes(
-                    "pando.written",
-                    "Bytes of entries written to the log on disk.",
-                    v -> v.writes().bytes());
-            gauge(
-                    "pando.connections",
-                    "Open connections to members and clients.",
-                    s -> s.vitals().network().connections());
-            counterOfBytes(
-                    "pando.sent",
-                    "Bytes sent over all connections.",
-                    v -> v.network().sentBytes());
-            counterOfBytes(
-                    "pando.received",
-                    "Bytes received over all connections.",
-                    v -> v.network().receivedBytes());
-            gauge(
-                    "pando.waiting.appends",
-                    "Appends by local callers that are still in flight.",
-                    s -> waiting(s).appends());
-            gauge(
+            PartMeters<Member, Appends> appends = vitals.of(Vitals::appends);
+            appends.counter("pando.appends", "Committed application entries.", Appends::count);
+            appends.counterOfBytes(
+                    "pando.appended", "Bytes of committed application entries, with headers.", Appends::bytes);
+            vitals.of(Vitals::writes)
+                    .counterOfBytes("pando.written", "Bytes of entries written to the log on disk.", Writes::bytes);
+            PartMeters<Member, Network> network = vitals.of(Vitals::network);
+            network.gauge("pando.connections", "Open connections to members and clients.", Network::connections);
+            network.counterOfBytes("pando.sent", "Bytes sent over all connections.", Network::sentBytes);
+            network.counterOfBytes("pando.received", "Bytes received over all connections.", Network::receivedBytes);
+            PartMeters<Member, Waiting> waiting = vitals.of(Vitals::waiting);
+            waiting.gauge(
+                    "pando.waiting.appends", "Appends by local callers that are still in flight.", Waiting::appends);
+            waiting.gauge(
                     "pando.waiting.commit",
                     "Log entries that are not yet known to be committed.",
-                    s -> waiting(s).uncommitted());
-            gauge(
-                    "pando.waiting.apply",
-                    "Committed entries that are not yet applied.",
-                    s -> waiting(s).unapplied());
-        }
-
-        private void gauge(String name, String description, ToLongFunction<Status> value) {
-            meters.gauge(name, null, description, m -> value.applyAsLong(m.status()));
-        }
-
-        private void bytes(String name, String description, ToLongFunction<Status> value) {
-            meters.gauge(name, "bytes", description, m -> value.applyAsLong(m.status()));
-        }
-
-        private void counter(String name, String description, ToLongFunction<Vitals> value) {
-            meters.counter(
-                    name, null, description, m -> value.applyAsLong(m.status().vitals()));
-        }
-
-        private void counterOfBytes(String name, String description, ToLongFunction<Vitals> value) {
-            meters.counter(
-                    name,
-                    "bytes",
-                    description,
-                    m -> value.applyAsLong(m.status().vitals()));
+                    Waiting::uncommitted);
+            waiting.gauge("pando.waiting.apply", "Committed entries that are not yet applied.", Waiting::unapplied);
         }
 
         /**
@@ -340,13 +296,5 @@ public final class PandoMetrics implements MeterBinder {
 
     private static int isLeading(Status status) {
         return status.leader().filter(status.self()::equals).isPresent() ? 1 : 0;
-    }
-
-    private static Vitals.Storage storage(Status status) {
-        return status.vitals().storage();
-    }
-
-    private static Vitals.Waiting waiting(Status status) {
-        return status.vitals().waiting();
     }
 }
