@@ -54,6 +54,14 @@ final class SeedsTest {
                 .isNull();
     }
 
+    /** In this seed, the alarm ends while the operator's request to replace the leader's state still waits. */
+    @Test
+    @Tag("slow")
+    void finalCallsWaitForARequestedReplacement() {
+        assertThat(Simulation.run(SimulationOptions.DEFAULT, 13510045).violation())
+                .isNull();
+    }
+
     private static List<SimulationResult> simulate(int seeds) {
         return LongStream.range(FIRST_SEED, FIRST_SEED + seeds)
                 .parallel()

@@ -264,7 +264,7 @@ public final class ClusterRun extends Run implements Cluster.Host {
     }
 
     private boolean isSettled() {
-        if (isMembershipChanging() || !hasServingLeader()) {
+        if (isMembershipChanging() || defects.awaitsReplacement() || !hasServingLeader()) {
             return false;
         }
         boolean isConfiguredAsPlanned = cluster.misplaced() == null && cluster.isLevelRaised();

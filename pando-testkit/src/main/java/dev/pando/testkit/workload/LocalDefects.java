@@ -21,7 +21,9 @@ import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -48,7 +50,9 @@ public final class LocalDefects {
     private @Nullable Defect active;
 
     private boolean hasBegun;
-    private boolean hasReplacedState;
+
+    /** The operator's latest request to replace the state, for each run of a member. */
+    private final Map<LocalMember, CompletableFuture<?>> replacements = new IdentityHashMap<>();
 
     /**
      * Whether any member has been made to diverge in this run. A member without a defect may then halt too: a learner
@@ -152,7 +156,7 @@ public final class LocalDefects {
 
     /** Returns whether a halt's message is about a replacement, which halts all state machines of its member. */
     boolean explainsHalt(String message) {
-        return hasReplacedState && message.contains("at an operator's request");
+        return !replacements.isEmpty() && message.contains("at an operator's request");
     }
 
     /** Handles a halt of the state machine, which the operator has noticed. */
@@ -198,8 +202,16 @@ public final class LocalDefects {
     }
 
     CompletableFuture<?> replaceState(LocalMember member) {
-        hasReplacedState = true;
-        return member.replaceStateAsync(member.self().id());
+        CompletableFuture<?> request = member.replaceStateAsync(member.self().id());
+        replacements.put(member, request);
+        return request;
+    }
+
+    /** Returns whether a running member still has a request to replace its state, which will halt it for a while. */
+    public boolean awaitsReplacement() {
+        return cluster.running().stream()
+                .map(host -> replacements.get(host.member()))
+                .anyMatch(request -> request != null && !request.isDone());
     }
 
     /** Restarts a member whose replacement has no state left to copy, as the manual says. That cancels the request. */
