@@ -15,18 +15,19 @@ import org.jspecify.annotations.Nullable;
  * adds what a parameter cannot carry: the columns' declarations, and a text's stored bytes. Not thread-safe.
  */
 @SuppressWarnings("unchecked") // the driver implements getObject(int, Map) with a raw type
-final class BufferedResult extends DescribedColumns {
-    final Compiled echo;
-
+final class BufferedResult extends DescribedColumns implements Cursor {
+    private final StatementPool pool;
+    private final Compiled echo;
     private final Rows rows;
 
     /** The row that the echo returns. As in the driver, the first row can also be read before {@link #next}. */
     private List<@Nullable Object> current;
 
-    /** @param echo compiled from {@link #echoOf} */
-    BufferedResult(Rows rows, Compiled echo) throws SQLException {
+    BufferedResult(Rows rows, StatementPool pool) throws SQLException {
+        Compiled echo = pool.take(echoOf(rows));
         super(echo, rows.columns().size());
         this.rows = rows;
+        this.pool = pool;
         this.echo = echo;
         open = true;
         emptyResultSet = rows.values().isEmpty();
@@ -34,29 +35,20 @@ final class BufferedResult extends DescribedColumns {
         echo.open(parameters(), 0);
     }
 
-    static String echoOf(Rows rows) {
+    private static String echoOf(Rows rows) {
         StringJoiner sql = new StringJoiner(", ", "SELECT ", "");
         rows.columns().forEach(column -> sql.add("? AS \"" + column.name().replace("\"", "\"\"") + "\""));
         return sql.toString();
     }
 
-    Cursor cursor() {
-        return new Cursor() {
-            @Override
-            public ResultSet rows() {
-                return BufferedResult.this;
-            }
+    @Override
+    public ResultSet rows() {
+        return this;
+    }
 
-            @Override
-            public boolean next() throws SQLException {
-                return BufferedResult.this.next();
-            }
-
-            @Override
-            public void close() throws SQLException {
-                echo.reset();
-            }
-        };
+    @Override
+    public void close() {
+        pool.release(echo);
     }
 
     /** Moves past the last row of a result that {@link Compiled#describeEnd} has described. */

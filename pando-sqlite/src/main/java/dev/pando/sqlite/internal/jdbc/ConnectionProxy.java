@@ -271,7 +271,7 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
         Rows described = connections.backend.describe(new Backend.MetadataCall(method, Arrays.asList(arguments)));
         if (described != null) {
             children.removeIf(JdbcProxy::isClosed); // a pool keeps its connections for a long time
-            ResultProxy rows = BufferedResultProxy.of(connections, null, described);
+            ResultProxy rows = new ResultProxy(connections, null, described);
             children.add(rows);
             return rows.proxy;
         }

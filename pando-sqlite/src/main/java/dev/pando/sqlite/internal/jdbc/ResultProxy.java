@@ -6,8 +6,11 @@ import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
-/** The result of a read, whose rows SQLite computes on demand. */
-class ResultProxy extends JdbcProxy<ResultSet> {
+/**
+ * The result of a statement. SQLite computes the rows of a read on demand. Those of a write are read to their end first,
+ * because SQLite sets no savepoint while a write is open.
+ */
+final class ResultProxy extends JdbcProxy<ResultSet> {
     private final Cursor cursor;
     /** What remains of a cursor that has closed itself after its last row; otherwise null. */
     private @Nullable Rows end;
@@ -29,13 +32,17 @@ class ResultProxy extends JdbcProxy<ResultSet> {
         this.cursor = cursor;
     }
 
+    ResultProxy(Connections connections, @Nullable StatementProxy statement, Rows rows) throws SQLException {
+        this(connections, statement, new BufferedResult(rows, connections.pool));
+    }
+
     /** Sets what to do if the result is closed before the application has used it. */
-    final void ifIgnored(Runnable action) {
+    void ifIgnored(Runnable action) {
         ifIgnored = action;
     }
 
     @Override
-    final JdbcProxy<?> statement() {
+    JdbcProxy<?> statement() {
         return statement == null ? this : statement;
     }
 
@@ -44,7 +51,7 @@ class ResultProxy extends JdbcProxy<ResultSet> {
             return cursor.rows();
         }
         if (standIn == null) {
-            standIn = new BufferedResult(end, connections.pool.take(BufferedResult.echoOf(end)));
+            standIn = new BufferedResult(end, connections.pool);
             standIn.skipToEnd();
         }
         return standIn;
@@ -62,7 +69,7 @@ class ResultProxy extends JdbcProxy<ResultSet> {
     }
 
     @Override
-    final @Nullable Object callWhenClosed(Method method) throws SQLException {
+    @Nullable Object callWhenClosed(Method method) throws SQLException {
         return switch (method.getName()) {
             case "next" -> false;
             case "getType" -> ResultSet.TYPE_FORWARD_ONLY;
@@ -84,37 +91,33 @@ class ResultProxy extends JdbcProxy<ResultSet> {
     }
 
     /** Handles a call of the result's metadata. */
-    @Nullable Object describe(Method method, Object[] arguments) throws SQLException {
+    private @Nullable Object describe(Method method, Object[] arguments) throws SQLException {
         return forward(target().getMetaData(), method, arguments);
     }
 
-    void release() throws SQLException {
-        if (end == null) {
-            cursor.close();
-        } else if (standIn != null) {
-            connections.pool.release(standIn.echo);
-        }
-    }
-
     /** Closes the result, but never its statement. */
-    final void discard() throws SQLException {
+    void discard() throws SQLException {
         if (isClosed) {
             return;
         }
         isClosed = true;
-        release();
+        if (end == null) {
+            cursor.close();
+        } else if (standIn != null) {
+            standIn.close();
+        }
         if (ifIgnored != null) {
             ifIgnored.run();
         }
     }
 
     @Override
-    final boolean isClosed() {
+    boolean isClosed() {
         return isClosed;
     }
 
     @Override
-    final void close() throws SQLException {
+    void close() throws SQLException {
         discard();
         if (statement != null) {
             statement.resultClosed(this);

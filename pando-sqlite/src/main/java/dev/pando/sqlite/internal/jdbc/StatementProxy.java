@@ -118,7 +118,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
             Cursor cursor = opened.cursor();
             result = cursor != null
                     ? new ResultProxy(connections, this, cursor)
-                    : BufferedResultProxy.of(connections, this, Objects.requireNonNull(opened.rows()));
+                    : new ResultProxy(connections, this, Objects.requireNonNull(opened.rows()));
             result.ifIgnored(backend.ifResultIsIgnored());
             return 0;
         }
@@ -127,7 +127,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
         if (rows == null) {
             updateCount = backend.changedRows();
         } else {
-            result = BufferedResultProxy.of(connections, this, rows.limitedTo(maxRows));
+            result = new ResultProxy(connections, this, rows.limitedTo(maxRows));
             result.ifIgnored(backend.ifResultIsIgnored());
         }
         return outcome.totalChanges();
@@ -218,7 +218,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
 
     private ResultSet generatedKeys() throws SQLException {
         if (keys == null || keys.isClosed()) {
-            keys = BufferedResultProxy.of(connections, this, Rows.ofGeneratedKey(generatedKey));
+            keys = new ResultProxy(connections, this, Rows.ofGeneratedKey(generatedKey));
         }
         return keys.proxy;
     }
