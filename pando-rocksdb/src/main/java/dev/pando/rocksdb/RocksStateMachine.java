@@ -217,12 +217,7 @@ public abstract class RocksStateMachine<C, R, Q, A>
         return new Read<>() {
             @Override
             public @Nullable A run() {
-                Scopes.enterQuery();
-                try {
-                    return read(query, pinned.reader());
-                } finally {
-                    Scopes.leaveQuery();
-                }
+                return Scopes.<@Nullable A>runQuery(() -> read(query, pinned.reader()));
             }
 
             @Override

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class Scopes {
-    private static final ThreadLocal<Boolean> IS_IN_QUERY = ThreadLocal.withInitial(() -> false);
+    private static final ScopedValue<Boolean> IN_QUERY = ScopedValue.newInstance();
 
     private final Path directory;
     private final Set<PinnedRead> reads = new HashSet<>();
@@ -29,17 +30,13 @@ final class Scopes {
         this.directory = directory;
     }
 
-    /** Keeps this thread from using a transaction, so that its query cannot disturb a command. */
-    static void enterQuery() {
-        IS_IN_QUERY.set(true);
-    }
-
-    static void leaveQuery() {
-        IS_IN_QUERY.remove();
+    /** Runs a query, and keeps it from using a transaction, so that it cannot disturb a command. */
+    static <T extends @Nullable Object> T runQuery(Supplier<T> query) {
+        return ScopedValue.where(IN_QUERY, true).call(query::get);
     }
 
     static void checkNotInQuery() {
-        if (IS_IN_QUERY.get()) {
+        if (IN_QUERY.isBound()) {
             throw new IllegalStateException("A query cannot use a batch, inspect() or another method of"
                     + " RocksStateMachine. In a query, use only the reader that it receives.");
         }

@@ -11,27 +11,23 @@ import org.jspecify.annotations.Nullable;
  * HandlerDataSource} can find them.
  */
 public final class HandlerScope {
-    private static final ThreadLocal<@Nullable Connections> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<Connections> CURRENT = ScopedValue.newInstance();
 
     private HandlerScope() {}
 
     /** Returns the connections of the handler that this thread is running, or null. */
     static @Nullable Connections current() {
-        return CURRENT.get();
+        return CURRENT.isBound() ? CURRENT.get() : null;
     }
 
     public static boolean isInHandler() {
-        return current() != null;
+        return CURRENT.isBound();
     }
 
     /** Runs a handler, and closes its connections. A failure of the store replaces the handler's outcome. */
     static <T> T run(Connections connections, EffectStore.Lookup<Connection, T> handler) throws Exception {
-        Connections outer = CURRENT.get();
-        CURRENT.set(connections);
-        try {
-            return AbandonableRun.current().withCleanup(() -> handler.run(connections.openFirst()), connections::end);
-        } finally {
-            CURRENT.set(outer);
-        }
+        AbandonableRun run = AbandonableRun.current();
+        return ScopedValue.where(CURRENT, connections)
+                .call(() -> run.withCleanup(() -> handler.run(connections.openFirst()), connections::end));
     }
 }
