@@ -39,14 +39,12 @@ public final class ChangesJson {
     }
 
     private static void add(@Nullable Object value, ArrayNode parameters) {
-        if (value instanceof byte[] blob) {
-            parameters.addObject().put("base64", Base64.getEncoder().encodeToString(blob));
-        } else if (value instanceof Double real) {
-            parameters.add(real);
-        } else if (value instanceof Long integer) {
-            parameters.add(integer);
-        } else {
-            parameters.add((String) value);
+        switch (value) {
+            case byte[] blob ->
+                parameters.addObject().put("base64", Base64.getEncoder().encodeToString(blob));
+            case Double real -> parameters.add(real);
+            case Long integer -> parameters.add(integer);
+            case null, default -> parameters.add((String) value);
         }
     }
 }

@@ -27,19 +27,16 @@ public record Extensions(Map<String, Declared> functions, Map<String, Comparator
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     public Extensions withFunction(String name, Supplier<? extends Function> factory, boolean isDeterministic) {
         Function first = Objects.requireNonNull(factory.get(), "The factory of a function returned null.");
-        if (isSame(first, factory.get())) {
+        Function second = factory.get();
+        if (first == second) {
             throw new IllegalArgumentException("The factory of the function " + name + " must return a new instance for"
                     + " each call, because an instance belongs to one connection. Pass a constructor.");
         }
         Declared declared = new Declared(factory, isDeterministic, first instanceof Function.Aggregate);
         return new Extensions(with(functions, name, declared), collations);
-    }
-
-    @SuppressWarnings("ReferenceEquality")
-    private static boolean isSame(Function one, Function other) {
-        return one == other;
     }
 
     public Extensions withCollation(String name, Comparator<String> order) {
@@ -77,7 +74,7 @@ public record Extensions(Map<String, Declared> functions, Map<String, Comparator
             }
             for (Map.Entry<String, Comparator<String>> collation : collations.entrySet()) {
                 String name = collation.getKey();
-                Collation.create(link.connection, name, new Comparison(link, name, collation.getValue()));
+                Collation.create(link.connection, name, collationOf(link, name, collation.getValue()));
             }
         } catch (SQLException e) {
             throw link.links.failure(e);
@@ -85,25 +82,17 @@ public record Extensions(Map<String, Declared> functions, Map<String, Comparator
     }
 
     /** SQLite cannot fail a comparison, so the {@link Link} keeps an exception until the statement returns. */
-    private static final class Comparison extends Collation {
-        private final Link link;
-        private final String name;
-        private final Comparator<String> order;
-
-        Comparison(Link link, String name, Comparator<String> order) {
-            this.link = link;
-            this.name = name;
-            this.order = order;
-        }
-
-        @Override
-        protected int xCompare(String one, String other) {
-            try {
-                return order.compare(one, other);
-            } catch (Throwable thrown) {
-                link.collationFailed(name, thrown);
-                return one.compareTo(other);
+    private static Collation collationOf(Link link, String name, Comparator<String> order) {
+        return new Collation() {
+            @Override
+            protected int xCompare(String one, String other) {
+                try {
+                    return order.compare(one, other);
+                } catch (Throwable thrown) {
+                    link.collationFailed(name, thrown);
+                    return one.compareTo(other);
+                }
             }
-        }
+        };
     }
 }

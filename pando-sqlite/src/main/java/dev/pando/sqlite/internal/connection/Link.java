@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.ProgressHandler;
 import org.sqlite.SQLiteCommitListener;
@@ -58,6 +59,17 @@ public final class Link implements AutoCloseable {
         this.isReadOnly = isReadOnly;
         this.connection = connection;
         this.links = links;
+    }
+
+    /** Runs a step that sets up this link, and closes the link if the step fails. */
+    public Link setUp(Consumer<Link> step) {
+        try {
+            step.accept(this);
+            return this;
+        } catch (RuntimeException | Error e) {
+            closeQuietly(this);
+            throw e;
+        }
     }
 
     /** Runs a statement, and ignores any rows. */

@@ -83,13 +83,7 @@ public final class Links implements AutoCloseable {
     }
 
     private static Link withOpenLog(Link link) {
-        try {
-            long unused = link.count("PRAGMA schema_version");
-            return link;
-        } catch (RuntimeException | Error e) {
-            Link.closeQuietly(link);
-            throw e;
-        }
+        return link.setUp(opened -> opened.run("PRAGMA schema_version"));
     }
 
     /** Like {@link #openForWriting}, without the {@link Extensions} and the driver's extra query after each insert. */
@@ -120,13 +114,7 @@ public final class Links implements AutoCloseable {
     }
 
     private Link extended(Link link) {
-        try {
-            options.extensions().defineOn(link);
-            return link;
-        } catch (RuntimeException | Error e) {
-            Link.closeQuietly(link);
-            throw e;
-        }
+        return link.setUp(options.extensions()::defineOn);
     }
 
     private Link open(String location, SQLiteConfig config) {

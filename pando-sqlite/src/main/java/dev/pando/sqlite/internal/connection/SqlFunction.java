@@ -111,16 +111,12 @@ public abstract class SqlFunction extends Function {
     }
 
     protected final void returnValue(@Nullable Object value) throws SQLException {
-        if (value == null) {
-            result();
-        } else if (value instanceof Double real) {
-            result(real.doubleValue());
-        } else if (value instanceof byte[] bytes) {
-            result(bytes);
-        } else if (value instanceof Number integer) {
-            result(integer.longValue());
-        } else {
-            result(value.toString());
+        switch (value) {
+            case null -> result();
+            case Double real -> result(real.doubleValue());
+            case byte[] bytes -> result(bytes);
+            case Number integer -> result(integer.longValue());
+            default -> result(value.toString());
         }
     }
 }

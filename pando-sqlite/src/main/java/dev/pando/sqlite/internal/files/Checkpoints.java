@@ -61,13 +61,7 @@ public final class Checkpoints {
 
     /** Pins the state, and returns the task that copies it. */
     public Callable<Set<Path>> begin(Path target) {
-        Link source = links.openForReading(file);
-        try {
-            source.pin();
-        } catch (RuntimeException e) {
-            source.close();
-            throw e;
-        }
+        Link source = links.openForReading(file).setUp(Link::pin);
         isCopying = true;
         return () -> {
             try (source) {

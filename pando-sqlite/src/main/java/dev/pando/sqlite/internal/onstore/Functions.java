@@ -8,7 +8,6 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.sqlite.Function;
 
 /**
  * Replaces the SQL functions whose results would differ between members, on the writing connection of an {@code
@@ -31,23 +30,18 @@ final class Functions {
     Functions(Link link, Link original, Supplier<Session> session) {
         this.original = original;
         this.session = session;
-        try {
-            Function.create(link.connection, "random", new Call(Call::returnRandom), 0, 0);
-            Function.create(link.connection, "randomblob", new Call(Call::returnRandomBlob), 1, 0);
-            for (String name : SqlFunction.OF_TIME) {
-                Call time = new Call(call -> call.returnTime(name));
-                Function.create(link.connection, name, time, SqlFunction.arityOf(name), Function.FLAG_DETERMINISTIC);
-            }
-            for (String name : OF_CLOCK) {
-                Function.create(link.connection, name, new Call(call -> call.fail(readsClock(name))), 0, 0);
-            }
-            for (String name : SqlFunction.OF_PROCESS) {
-                String reason = name + "() differs between members. Use it only in a query.";
-                Call failing = new Call(call -> call.fail(reason));
-                Function.create(link.connection, name, failing, SqlFunction.ANY_ARGUMENTS, 0);
-            }
-        } catch (SQLException e) {
-            throw link.links.failure(e);
+        new Call(Call::returnRandom).defineOn(link, "random", 0, 0);
+        new Call(Call::returnRandomBlob).defineOn(link, "randomblob", 1, 0);
+        for (String name : SqlFunction.OF_TIME) {
+            Call time = new Call(call -> call.returnTime(name));
+            time.defineOn(link, name, SqlFunction.arityOf(name), SqlFunction.FLAG_DETERMINISTIC);
+        }
+        for (String name : OF_CLOCK) {
+            new Call(call -> call.fail(readsClock(name))).defineOn(link, name, 0, 0);
+        }
+        for (String name : SqlFunction.OF_PROCESS) {
+            String reason = name + "() differs between members. Use it only in a query.";
+            new Call(call -> call.fail(reason)).defineOn(link, name, SqlFunction.ANY_ARGUMENTS, 0);
         }
     }
 

@@ -37,16 +37,12 @@ final class Writer {
         link.run("ATTACH ':memory:' AS pando_local");
         link.run("CREATE TABLE pando_local.pando_reset (id INTEGER PRIMARY KEY)");
         session = newSession(SqlRules.COMMAND, Edition.ORIGINAL);
-        functions = new Functions(link, links.openInMemory(), this::session);
+        functions = new Functions(link, links.openInMemory(), () -> session);
         link.connection.addUpdateListener((change, database, table, rowId) -> checkRowId(change, table, rowId));
         link.onRollback(() -> {
             isInTransaction = false;
-            session().setRolledBack(true);
+            session.setRolledBack(true);
         });
-    }
-
-    private Session session() {
-        return session;
     }
 
     private void checkRowId(SQLiteUpdateListener.Type change, String table, long rowId) {

@@ -41,27 +41,22 @@ final class TableRows {
 
     private List<String> columns(String clauses) throws SQLException {
         return link.query(
-                "SELECT name FROM pragma_table_xinfo(" + tableLiteral() + ") " + clauses,
-                row -> SqlText.quote(row.getString(1)));
-    }
-
-    private String tableLiteral() {
-        return "'" + table.replace("'", "''") + "'";
+                "SELECT name FROM pragma_table_xinfo(?) " + clauses, row -> SqlText.quote(row.getString(1)), table);
     }
 
     /** Returns the columns that identify a row. It prefers the row id, because a primary key beside one may be null. */
     private List<String> uniqueOrder() throws SQLException {
         String kind = link.query(
-                        "SELECT iif(wr, 'keyed', type) FROM pragma_table_list(" + tableLiteral() + ")",
-                        row -> row.getString(1))
+                        "SELECT iif(wr, 'keyed', type) FROM pragma_table_list(?)", row -> row.getString(1), table)
                 .get(0);
         if (kind.equals("view")) {
             return List.of();
         }
         if (kind.equals("keyed")) { // WITHOUT ROWID; the key's collation may differ from its column's
             return link.query(
-                    "SELECT name, coll FROM pragma_index_xinfo(" + tableLiteral() + ") WHERE key ORDER BY seqno",
-                    row -> SqlText.quote(row.getString(1)) + " COLLATE " + SqlText.quote(row.getString(2)));
+                    "SELECT name, coll FROM pragma_index_xinfo(?) WHERE key ORDER BY seqno",
+                    row -> SqlText.quote(row.getString(1)) + " COLLATE " + SqlText.quote(row.getString(2)),
+                    table);
         }
         List<String> taken = columns("");
         return Stream.of("rowid", "_rowid_", "oid")

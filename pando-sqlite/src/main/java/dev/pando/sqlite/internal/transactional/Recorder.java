@@ -275,7 +275,8 @@ final class Recorder extends QueryBackend {
         int settings = engine.settings();
         long lastRowId = lastRowId();
         replayAll();
-        continueFrom(settings, lastRowId, changedRows);
+        continueLazilyFrom(settings, lastRowId, changedRows);
+        sendRowId();
     }
 
     /** Begins a new transaction, and repeats the recorded writes and savepoints. */
@@ -289,15 +290,10 @@ final class Recorder extends QueryBackend {
         engine.replayer.replay(recorded, changes.size(), attempt.dateMs());
     }
 
-    /** Gives the connection what an earlier statement has left there. */
-    void continueFrom(int settings, long lastRowId, long lastChangedRows) {
-        continueLazilyFrom(settings, lastRowId, lastChangedRows);
-        sendRowId();
-    }
-
     /**
-     * Like {@link #continueFrom}, for a caller that compiles each statement just before it runs. Setting the last row id
-     * costs as much as a write, and few statements read it before an insert has replaced it.
+     * Gives the connection what an earlier statement has left there, for a caller that compiles each statement just
+     * before it runs. Setting the last row id costs as much as a write, and few statements read it before an insert has
+     * replaced it.
      */
     void continueLazilyFrom(int settings, long lastRowId, long lastChangedRows) {
         engine.useSettings(settings);

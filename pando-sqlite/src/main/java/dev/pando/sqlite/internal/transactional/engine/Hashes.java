@@ -12,16 +12,13 @@ final class Hashes {
 
     /** @param value null, a {@code Long}, a {@code Double}, a {@code String} or a {@code byte[]} */
     static long add(long hash, @Nullable Object value) {
-        if (value instanceof Long integer) {
-            return addInteger(hash, integer);
-        }
-        if (value instanceof Double real) {
-            return addReal(hash, real);
-        }
-        if (value instanceof String text) {
-            return addBytes(hash, Codes.SQLITE_TEXT, text.getBytes(UTF_8));
-        }
-        return value == null ? mix(hash, Codes.SQLITE_NULL) : addBytes(hash, Codes.SQLITE_BLOB, (byte[]) value);
+        return switch (value) {
+            case null -> mix(hash, Codes.SQLITE_NULL);
+            case Long integer -> addInteger(hash, integer);
+            case Double real -> addReal(hash, real);
+            case String text -> addBytes(hash, Codes.SQLITE_TEXT, text.getBytes(UTF_8));
+            default -> addBytes(hash, Codes.SQLITE_BLOB, (byte[]) value);
+        };
     }
 
     static long addInteger(long hash, long integer) {

@@ -49,32 +49,32 @@ public final class RecordedFunctions {
 
     RecordedFunctions(Link link, Link original, ChangeCounters counters) {
         this.original = original;
-        define(link, "random", 0, 0, arguments -> random());
-        define(link, "randomblob", 1, 0, arguments -> randomBlob(arguments.get(0)));
-        define(link, "changes", 0, 0, arguments -> recordNext(counters::visibleChanges));
+        define(link, "random", 0, arguments -> random());
+        define(link, "randomblob", 1, arguments -> randomBlob(arguments.get(0)));
+        define(link, "changes", 0, arguments -> recordNext(counters::visibleChanges));
         for (String name : SqlFunction.OF_PROCESS) {
             Body body = name.equals("total_changes")
                     ? arguments -> recordNext(counters::total)
                     : (List<@Nullable Object> arguments) -> record(name, arguments);
-            define(link, name, name.startsWith("sqlite_compileoption") ? 1 : 0, 0, body);
+            define(link, name, name.startsWith("sqlite_compileoption") ? 1 : 0, body);
         }
         for (String name : SqlFunction.OF_TIME) {
-            new TimeFunction(name).defineOn(link, name, SqlFunction.arityOf(name), SqlFunction.FLAG_DETERMINISTIC);
+            timeFunction(name).defineOn(link, name, SqlFunction.arityOf(name), SqlFunction.FLAG_DETERMINISTIC);
         }
         for (String name : CommonDates.OF_ONE_VALUE) {
-            new PlainTimeFunction(name).defineOn(link, name, 1, SqlFunction.FLAG_DETERMINISTIC);
+            plainTimeFunction(name).defineOn(link, name, 1, SqlFunction.FLAG_DETERMINISTIC);
         }
-        CLOCK_KEYWORDS.forEach((keyword, name) -> define(link, keyword, 0, 0, arguments -> clock(name)));
+        CLOCK_KEYWORDS.forEach((keyword, name) -> define(link, keyword, 0, arguments -> clock(name)));
     }
 
-    private static void define(Link link, String name, int arity, int flags, Body body) {
+    private static void define(Link link, String name, int arity, Body body) {
         SqlFunction function = new SqlFunction() {
             @Override
             protected void xFunc() throws SQLException {
                 returnValue(body.apply(arguments()));
             }
         };
-        function.defineOn(link, name, arity, flags);
+        function.defineOn(link, name, arity, 0);
     }
 
     /** Defines the application's functions and collations. Those that it declares replace Pando's. */
@@ -90,73 +90,60 @@ public final class RecordedFunctions {
         Link application = link.links.openInMemory();
         extensions.defineOn(application);
         for (String name : recorded) {
-            new ApplicationFunction(application, name).defineOn(link, name, SqlFunction.ANY_ARGUMENTS, 0);
+            applicationFunction(application, name).defineOn(link, name, SqlFunction.ANY_ARGUMENTS, 0);
         }
     }
 
-    private final class TimeFunction extends SqlFunction {
-        private final String name;
+    private SqlFunction timeFunction(String name) {
+        return new SqlFunction() {
+            @Override
+            protected void xFunc() throws SQLException {
+                Object common = callIfCommon();
+                returnValue(common != null ? common : time(name, arguments()));
+            }
 
-        TimeFunction(String name) {
-            this.name = name;
-        }
-
-        @Override
-        protected void xFunc() throws SQLException {
-            Object common = callIfCommon();
-            returnValue(common != null ? common : time(name, arguments()));
-        }
-
-        private @Nullable Object callIfCommon() throws SQLException {
-            Object[] arguments = new Object[args()];
-            for (int i = 0; i < arguments.length; i++) {
-                switch (value_type(i)) {
-                    case Codes.SQLITE_INTEGER -> arguments[i] = value_long(i);
-                    case Codes.SQLITE_TEXT -> arguments[i] = bytesAt(i); // the driver returns bytes faster than text
-                    default -> {
-                        return null;
+            private @Nullable Object callIfCommon() throws SQLException {
+                Object[] arguments = new Object[args()];
+                for (int i = 0; i < arguments.length; i++) {
+                    switch (value_type(i)) {
+                        case Codes.SQLITE_INTEGER -> arguments[i] = value_long(i);
+                        case Codes.SQLITE_TEXT ->
+                            arguments[i] = bytesAt(i); // the driver returns bytes faster than text
+                        default -> {
+                            return null;
+                        }
                     }
                 }
+                return CommonDates.call(name, arguments);
             }
-            return CommonDates.call(name, arguments);
-        }
+        };
     }
 
     /** A time function without modifiers. It saves two calls of the driver, which are most of a row's time. */
-    private final class PlainTimeFunction extends SqlFunction {
-        private final String name;
-
-        PlainTimeFunction(String name) {
-            this.name = name;
-        }
-
-        @Override
-        protected void xFunc() throws SQLException {
-            Object common = CommonDates.call(name, bytesAt(0));
-            returnValue(common != null ? common : time(name, arguments()));
-        }
+    private SqlFunction plainTimeFunction(String name) {
+        return new SqlFunction() {
+            @Override
+            protected void xFunc() throws SQLException {
+                Object common = CommonDates.call(name, bytesAt(0));
+                returnValue(common != null ? common : time(name, arguments()));
+            }
+        };
     }
 
     /** Calls the application's function on another connection, because only that reveals the result. */
-    private final class ApplicationFunction extends SqlFunction {
-        private final Link application;
-        private final String name;
-
-        ApplicationFunction(Link application, String name) {
-            this.application = application;
-            this.name = name;
-        }
-
-        @Override
-        protected void xFunc() throws SQLException {
-            @Nullable Object[] arguments = exactArguments().toArray();
-            try {
-                returnValue(recordNext(() -> call(application, name, arguments)));
-            } catch (UncheckedIOException e) {
-                Throwable ofFunction = Objects.requireNonNull(e.getCause()).getCause();
-                error(name + "() failed: " + (ofFunction == null ? e : ofFunction).getMessage());
+    private SqlFunction applicationFunction(Link application, String name) {
+        return new SqlFunction() {
+            @Override
+            protected void xFunc() throws SQLException {
+                @Nullable Object[] arguments = exactArguments().toArray();
+                try {
+                    returnValue(recordNext(() -> call(application, name, arguments)));
+                } catch (UncheckedIOException e) {
+                    Throwable ofFunction = Objects.requireNonNull(e.getCause()).getCause();
+                    error(name + "() failed: " + (ofFunction == null ? e : ofFunction).getMessage());
+                }
             }
-        }
+        };
     }
 
     /** Prepares for a write. */
