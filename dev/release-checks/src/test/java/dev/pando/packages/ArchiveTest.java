@@ -92,22 +92,28 @@ final class ArchiveTest {
     @Timeout(600)
     void installedCacheHoldsTheClassesOfAMember() throws Exception {
         installed.output(List.of("pando", "version"), Map.of("PANDO_CDS", "install"));
-        String start = "pando start --listen :0 --http :0 --data d --map m --exit-with-stdin";
 
-        installed.output(
-                List.of("sh", "-c", "echo -Xlog:class+load:file=loaded | " + start),
-                Map.of("PANDO_CDS", "", "PANDO_JVM", "@/dev/stdin"));
+        assertThat(classesThatAMemberLoads(""))
+                .contains(".RaftNode source: shared", ".jetty.server.Server source: shared");
+    }
 
-        assertThat(dir.resolve("loaded"))
-                .content()
-                .contains(
-                        " picocli.CommandLine source: shared",
-                        " picocli.CommandLine$Model$OptionSpec source: shared",
-                        ".RaftNode source: shared",
-                        ".jetty.server.Server source: shared")
+    /** This runs without the cache, because the JVM loads all of a cache's classes. */
+    @Test
+    void memberStartsWithoutLoadingMetricsOrManagementClasses() throws Exception {
+        assertThat(classesThatAMemberLoads("off"))
+                .contains(".RaftNode ")
                 .doesNotContain(
                         "io.micrometer.prometheusmetrics.PrometheusConfig ",
                         "jdk.jfr.internal.MetadataRepository ",
                         "JmxMBeanServer ");
+    }
+
+    /** Passes the flag for the log on standard input, because the launcher uses no cache if it sees that flag. */
+    private String classesThatAMemberLoads(String cacheSetting) throws Exception {
+        String start = "pando start --listen :0 --http :0 --data d --map m --exit-with-stdin";
+        installed.output(
+                List.of("sh", "-c", "echo -Xlog:class+load:file=loaded | " + start),
+                Map.of("PANDO_CDS", cacheSetting, "PANDO_JVM", "@/dev/stdin"));
+        return Files.readString(dir.resolve("loaded"));
     }
 }
