@@ -110,7 +110,8 @@ final class WrongStartTest {
         runAndStop("data", "", "CREATE TABLE notes (text)", "INSERT INTO notes VALUES ('test')");
 
         assertThatThrownBy(() -> run(url("data", "import=" + old))).hasMessageContaining("started empty");
-        assertThatThrownBy(() -> run(url("data", peerParameters(twoPeers(), 1, old)))).hasMessageContaining("started empty");
+        assertThatThrownBy(() -> run(url("data", peerParameters(twoPeers(), 1, old))))
+                .hasMessageContaining("started empty");
 
         assertThat(run(url("data", ""), READ)).isEqualTo("test");
     }

@@ -52,6 +52,7 @@ final class JournalOracle {
     private final List<List<Read>> consistentReads = new ArrayList<>();
     /** The lowest position that each read must have seen. */
     private final Map<Read, Long> freshReads = new LinkedHashMap<>();
+
     private final Set<String> paid = new HashSet<>();
     private final List<State> states = new ArrayList<>();
 

@@ -67,7 +67,8 @@ final class DriverStoreTest {
 
     @BeforeEach
     void open() {
-        store = new DriverStore(new Leader(dir, DATES_LEVEL), DriverService.SERVICE, DatabaseOptions.DEFAULT, () -> DATES_LEVEL);
+        store = new DriverStore(
+                new Leader(dir, DATES_LEVEL), DriverService.SERVICE, DatabaseOptions.DEFAULT, () -> DATES_LEVEL);
     }
 
     @AfterEach
@@ -98,7 +99,9 @@ final class DriverStoreTest {
     void transactionFromBeforeTheRecordIsNotAccepted() {
         Head before = store.head();
 
-        assertThat(run(DATES_LEVEL, commitOn(before))).as("in the record's batch").isEqualTo(false);
+        assertThat(run(DATES_LEVEL, commitOn(before)))
+                .as("in the record's batch")
+                .isEqualTo(false);
         assertThat(run(DATES_LEVEL, commitOn(before))).as("in a later batch").isEqualTo(false);
         assertThat(run(DATES_LEVEL, commitOn(store.head()))).isEqualTo(true);
     }
