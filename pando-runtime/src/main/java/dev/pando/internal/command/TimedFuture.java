@@ -7,10 +7,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A future of a service's command, which passes its timeout and its cancellation on to the command's sender. */
+/**
+ * The future of a command submitted to a service. When the caller sets a timeout or cancels, this future also records
+ * that in the command's {@link CallTimes}, so that load shedding can skip a command that its caller no longer awaits.
+ * A future from {@link #newResult}, which holds the converted result, shares that record. Thread-safe.
+ */
 public final class TimedFuture<T extends @Nullable Object> extends GuardedFuture<T>
         implements TimedCall, TimedCall.Source {
+    /** Rejects a blocking wait on a thread that the command needs in order to complete. */
     private final BlockingGuard guard;
+
     private final CallTimes times;
 
     public TimedFuture(BlockingGuard guard, CallTimes times) {

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements {@link RaftOptions#run}: picks the member's place among its peers, finds out how it must start, and starts
- * it. Runs on the caller's thread.
+ * Implements {@link RaftOptions#run}: picks this member's address from the peer list, finds out whether the member must
+ * bootstrap, join or resume, and starts it. Runs on the caller's thread.
  */
 public final class PeerLauncher {
     private PeerLauncher() {}
@@ -37,10 +37,12 @@ public final class PeerLauncher {
             throw new IllegalStateException("To run a member, list the cluster's members with peers().");
         }
         List<OwnAddress> candidates = OwnAddress.candidates(toNodeOptions(options), listen);
-        // Peers on one machine may have separate working directories, so each must return to the port of its data.
+        // If several peers are on this host, take the first free port. A default data directory is named after its
+        // port, so a restarted member first tries the ports for which its working directory holds data.
         List<OwnAddress> withData = candidates.size() == 1 || options.isEphemeral()
                 ? List.of()
                 : candidates.stream().filter(own -> holdsMember(options, own)).toList();
+        // If that data's port is in use and the member starts empty on another port, it may only join, not bootstrap.
         Path otherData = withData.isEmpty() ? null : defaultDataDir(withData.get(0));
         for (OwnAddress own :
                 Stream.concat(withData.stream(), candidates.stream()).distinct().toList()) {
@@ -48,7 +50,7 @@ public final class PeerLauncher {
                 return runAt(own, options.advertise(own.advertised()), restore, otherData);
             } catch (StartException e) {
                 if (candidates.size() == 1 || !(e.getCause() instanceof BindException)) {
-                    throw e;
+                    throw e; // only a port in use is a reason to try another address
                 }
             }
         }
@@ -57,7 +59,7 @@ public final class PeerLauncher {
                 + ". Either these members are already running, or another program uses their ports.");
     }
 
-    /** Returns a host's options with its address among its peers, if it has any. Queries DNS. */
+    /** Makes a multi-group host advertise its own entry of the peer list, unless that is empty. Queries DNS. */
     public static RaftOptions placeHost(RaftOptions options, String listen) {
         return options.peers().isEmpty()
                 ? options

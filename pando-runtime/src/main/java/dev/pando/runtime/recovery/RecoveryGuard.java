@@ -9,13 +9,15 @@ import dev.pando.transport.Hello;
 import dev.pando.transport.Verdict;
 
 /**
- * A handshake may reveal a member of another cluster, or another member than the expected one. This class passes such
- * findings on: to {@link PredecessorWatch} if this cluster may have been {@linkplain dev.pando.runtime.recovery
- * recovered} from the other, to {@link SuccessorCheck} in the opposite case, and to {@link RemovalInquiry} if a peer
- * has been replaced.
+ * Reacts to handshakes with unexpected peers. {@linkplain dev.pando.runtime.recovery Recovery} turns one member's data
+ * into a new cluster, the <i>successor</i>, while members of the old one, the <i>predecessor</i>, may still return. A
+ * cluster's {@link Descent} lists its predecessors.
  *
- * <p>A host's replica has no guard, because its fleet decides which cluster owns a group's name. Runs on the node's
- * event loop, except where noted.
+ * <p>A possible predecessor is reported to {@link PredecessorWatch}, a possible successor to {@link SuccessorCheck},
+ * and a different member at a peer's address to {@link RemovalInquiry}.
+ *
+ * <p>Only a standalone member has a guard. In a fleet of multi-group hosts, the fleet decides which cluster owns a
+ * group's name. Runs on the node's event loop, except where noted.
  */
 public final class RecoveryGuard {
     private final NodeContext node;
@@ -52,6 +54,7 @@ public final class RecoveryGuard {
         } else if (isFromSuccessor) {
             node.executeUnlessStopped(() -> successors.met(hello.cluster(), descent, hello.address()));
         } else if (!descent.isEmpty() && hello.cluster().equals(node.cluster())) {
+            // A peer in this cluster may know more about the predecessors than this member does.
             node.executeUnlessStopped(() -> predecessors.adopt(descent));
         }
     }

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Changes of several voters at once, through joint consensus (
- * 4.3).
+ * Changes of several voters at once, through joint consensus (dissertation §4.3). The prefixes {@code s2_} and
+ * {@code s9_} are the ids of safety bugs in other Raft implementations; see {@code docs/internals/testing.md}.
  */
 @Tag("extended")
 final class JointChangeTest {
@@ -29,6 +29,21 @@ final class JointChangeTest {
     private void removeTwo() {
         cluster.reconfigure(leader, new Change.Remove(firstRemoved), new Change.Remove(secondRemoved));
         assertThat(cluster.configuration(leader).isJoint()).isTrue();
+    }
+
+    /** Runs an action when the leader appends C_new, which follows C_old,new, and before it sends that entry. */
+    private void whenFinalConfigurationIsAppended(Runnable action) {
+        cluster.whenConfigurationIsAppended(leader, () -> cluster.whenConfigurationIsAppended(leader, action));
+    }
+
+    /** Sends the leader a separate request for one of the removals that {@link #removeTwo} has begun. */
+    private Requester requestSecondRemovalAgain() {
+        Reconfiguration removal = Reconfiguration.of(new Change.Remove(secondRemoved));
+        return Requester.sendFrom(cluster.machine(), leader, new Packet.Reconfigure(7, removal, false));
+    }
+
+    private static int voterCount(SimulatedMachine machine) {
+        return SimulatedCluster.member(machine).roster().voters().size();
     }
 
     @Test
@@ -53,10 +68,7 @@ final class JointChangeTest {
     @Test
     void s9_removalIsAcknowledgedOnlyAfterJointConsensusEnds() {
         removeTwo();
-        Requester requester = Requester.sendFrom(
-                cluster.machine(),
-                leader,
-                new Packet.Reconfigure(7, Reconfiguration.of(new Change.Remove(secondRemoved)), false));
+        Requester requester = requestSecondRemovalAgain();
         cluster.runUntil(() -> !requester.responses().isEmpty(), 5_000, "a response");
         assertThat(requester.responses())
                 .hasSize(1)
@@ -69,29 +81,19 @@ final class JointChangeTest {
 
     @Test
     void s9_removalIsNotAcknowledgedIfOnlyTheJointConfigurationCommits() {
-        // The first entry is C_old,new. The second is C_new, which must reach no follower.
-        cluster.whenConfigurationIsAppended(
-                leader, () -> cluster.whenConfigurationIsAppended(leader, () -> cluster.cutOff(leader, others)));
+        whenFinalConfigurationIsAppended(() -> cluster.cutOff(leader, others));
         removeTwo();
-        Requester requester = Requester.sendFrom(
-                cluster.machine(),
-                leader,
-                new Packet.Reconfigure(7, Reconfiguration.of(new Change.Remove(secondRemoved)), false));
+        Requester requester = requestSecondRemovalAgain();
         cluster.runUntil(() -> !requester.responses().isEmpty(), 20_000, "a response");
         assertThat(requester.responses()).hasSize(1).allMatch(Packet.Refused.class::isInstance);
     }
 
     @Test
     void s2_newLeaderEndsItsPredecessorsJointConsensus() {
-        cluster.whenConfigurationIsAppended(leader, () -> cluster.whenConfigurationIsAppended(leader, leader::crash));
+        whenFinalConfigurationIsAppended(leader::crash);
         removeTwo();
         cluster.runUntil(
-                () -> others.subList(2, 4).stream()
-                        .allMatch(machine -> SimulatedCluster.member(machine)
-                                        .roster()
-                                        .voters()
-                                        .size()
-                                == 3),
+                () -> others.subList(2, 4).stream().allMatch(machine -> voterCount(machine) == 3),
                 20_000,
                 "joint consensus has ended");
         assertThat(cluster.configuration(others.get(2)).isJoint()).isFalse();

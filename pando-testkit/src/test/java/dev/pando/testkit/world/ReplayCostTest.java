@@ -11,16 +11,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A short log can take long to replay, which makes a snapshot due. */
+/**
+ * A short log can take long to replay. If a service declares its replay costly, a member therefore takes a snapshot
+ * after it has spent five seconds applying commands. The service here is {@code list}, an {@link EvaluatedList}.
+ */
 @Tag("extended")
 final class ReplayCostTest extends EvaluationScenario {
     private static long snapshotIndexOf(SimulatedMachine host) {
         return member(host).status().vitals().storage().snapshotIndex();
     }
 
-    /** Submits one command for each given second, which is how long the third member takes to apply it. */
-    private void applySlowly(int seconds) {
-        for (int i = 0; i < seconds; i++) {
+    /** Submits commands one at a time, and gives the slow member time to apply each. */
+    private void applyCommands(int count) {
+        for (int i = 0; i < count; i++) {
             cluster.await(submit(leader, "a"));
             cluster.runFor(2_000);
         }
@@ -28,23 +31,28 @@ final class ReplayCostTest extends EvaluationScenario {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, true, true", "false, true, false", "true, false, false"})
+    @CsvSource({
+        "true, true, true",
+        "false, true, false", // the service does not declare its replay costly
+        "true, false, false" // the policy forbids snapshots
+    })
     void fiveSecondsOfApplyingMakeASnapshotDueByDefault(boolean isCostly, boolean hasDefaultPolicy, boolean isDue) {
         if (isCostly) {
             list.declareCostlyReplay();
         }
         RaftOptions base = hasDefaultPolicy ? withSum() : withSum().compaction(CompactionPolicy.never());
-        deploy(third, list.register(base, 0, () -> cluster.runFor(1_000)));
+        Runnable takeOneSecondPerCommand = () -> cluster.runFor(1_000);
+        deploy(third, list.register(base, /* version= */ 0, takeOneSecondPerCommand));
 
-        applySlowly(4);
+        applyCommands(4); // 4 s: below the threshold
         assertThat(snapshotIndexOf(third)).isZero();
-        applySlowly(2);
-        long first = snapshotIndexOf(third);
-        applySlowly(2);
+        applyCommands(2); // 6 s: above it
+        long snapshotIndex = snapshotIndexOf(third);
+        applyCommands(2); // too little for a second snapshot
 
-        assertThat(first > 0).isEqualTo(isDue);
-        assertThat(snapshotIndexOf(third)).isEqualTo(first);
-        assertThat(snapshotIndexOf(second)).isZero();
+        assertThat(snapshotIndex > 0).isEqualTo(isDue);
+        assertThat(snapshotIndexOf(third)).isEqualTo(snapshotIndex);
+        assertThat(snapshotIndexOf(second)).isZero(); // this member applies quickly
     }
 
     @Test
@@ -52,7 +60,10 @@ final class ReplayCostTest extends EvaluationScenario {
         list.declareCostlyReplay();
         cluster.await(submit(leader, "a"));
 
-        List.of(second, third, leader).forEach(host -> deploy(host, list.register(withSum(), 1, () -> {})));
+        int versionWithMigration = 1;
+        for (SimulatedMachine host : List.of(second, third, leader)) {
+            deploy(host, list.register(withSum(), versionWithMigration, () -> {}));
+        }
         cluster.runFor(30_000);
 
         assertThat(List.of(leader, second, third)).allMatch(host -> snapshotIndexOf(host) > 0);

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The last write of a cluster's only voter is corrupted after a crash. No peer has a copy of it. */
+/**
+ * The last write of a cluster's only voter is corrupted after a crash. No peer has a copy of it, and it looks like a
+ * torn write. An idle sole voter therefore records that its last write is durable, so that a restart can tell.
+ */
 final class SoleVoterCorruptionTest {
     private static final String PAYLOAD = "the last acknowledged write";
 
@@ -29,7 +32,7 @@ final class SoleVoterCorruptionTest {
     @Test
     void voterThatHadBeenIdleReportsTheCorruption() throws IOException {
         cluster.await(SimulatedCluster.append(voter, PAYLOAD));
-        cluster.runFor(1_500);
+        cluster.runFor(1_500); // the log counts as idle after 1 s without a write
         voter.crash();
         corruptLastWrite();
 

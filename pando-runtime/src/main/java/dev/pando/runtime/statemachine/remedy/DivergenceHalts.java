@@ -23,14 +23,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * {@linkplain Halt Halts} a state machine that has <em>diverged</em>: its results differ from those on the other
  * members. A restart must not end such a halt, so the divergence is first recorded in the member's identity file. The
- * halt ends when an operator has the member's state {@linkplain #replace replaced}.
+ * halt ends after an operator asks to {@linkplain #replace replace} the member's state with the leader's.
  *
  * <p>A state can be wrong long before a result shows it, so the record marks every snapshot that this member has taken
  * as wrong. A halted member takes no snapshot. Any later snapshot is therefore a copy from another member. Runs on the
  * state machine loop.
  */
 public final class DivergenceHalts implements DivergenceDetector.Machines {
-    /** Ends the message of a requested replacement. Replacing the member would destroy the last usable state. */
+    /**
+     * Advice for an operator whose replacement finds no healthy member to copy from. This member may then hold the last
+     * usable state, so it must be restarted rather than replaced with a new member.
+     */
     private static final String WITHOUT_SOURCE =
             " If all other full voters are lost or outvoted, restart this member instead, which cancels the request.";
 
@@ -40,14 +43,13 @@ public final class DivergenceHalts implements DivergenceDetector.Machines {
     private final SnapshotScheduler snapshots;
     private final Runnable restartFeed;
 
-    /**
-     * Receives {@link #replacedIndex} when the replacement that an operator has requested is done; null without one.
-     */
+    /** Called with {@link #replacedIndex} when a requested replacement is done; null if none is in flight. */
     private volatile @Nullable LongConsumer onReplaced;
 
     /** The index up to which that replacement discards the state; 0 until it has begun. */
     private long replacedIndex;
 
+    /** The lower bound for {@link #replacedIndex} that was passed to {@link #replace}. */
     private volatile long minReplacedIndex;
 
     /**
@@ -90,7 +92,8 @@ public final class DivergenceHalts implements DivergenceDetector.Machines {
     }
 
     /**
-     * Stops serving at once, and reports the halt when its record is on disk.
+     * Halts a state machine that has diverged. It stops serving at once, but the halt is reported only after the
+     * divergence is recorded on disk.
      *
      * @param checksums the result checksums of the instance that has diverged
      */
@@ -118,8 +121,11 @@ public final class DivergenceHalts implements DivergenceDetector.Machines {
     }
 
     /**
-     * Halts an instance that has applied old commands with other results than another member has recorded. The member
-     * replaces the state by itself, and stores no halt, because the previous release would compute the right state.
+     * Halts a state machine whose results for old commands differ from those that another member recorded before its
+     * restart. This happens when a lagging member applies those commands with a new release of the application.
+     *
+     * <p>The member copies the leader's snapshot without waiting for an operator. The halt is not recorded on disk,
+     * because a restart with the previous release would compute the right state.
      */
     @Override
     public void changedResults(ResultChecksums checksums, String finding) {
@@ -152,7 +158,8 @@ public final class DivergenceHalts implements DivergenceDetector.Machines {
      * Halts all state machines until the member has copied a new snapshot of its leader. The request is not stored, so
      * a restart gives up a replacement that cannot finish. Called on the node's loop, for one replacement at a time.
      *
-     * @param minIndex the index up to which the state may be disputed, although a replay has not reached it yet
+     * @param minIndex the leader's commit index. The new snapshot must be later, even if this member has applied less
+     * @param then called with the last discarded index once the state is replaced, on the state machine loop
      */
     public void replace(long minIndex, LongConsumer then) {
         minReplacedIndex = minIndex;

@@ -11,7 +11,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An installation of Pando, which its own launcher starts. */
+/**
+ * Pando as a system under test. Each member is a {@code pando run} process.
+ *
+ * @param home the directory of the Pando installation
+ * @param recipeFlags the flags that make a member serve the map and, if they are measured, the locks
+ */
 record PandoSubject(String name, String home, String javaHome, List<String> recipeFlags) implements Subject {
     /** Returns a subject whose name ends with Java's major version, such as {@code pando-25}. */
     static PandoSubject of(String prefix, String home, String javaHome, List<String> recipeFlags) throws IOException {
@@ -38,6 +43,7 @@ record PandoSubject(String name, String home, String javaHome, List<String> reci
     @Override
     public int leader(Cluster cluster) throws IOException {
         JsonNode status = cluster.send(0, new Request("GET", "/status", ""));
+        // spareVoters is how many voters may fail. In a cluster of three, it is 1 only if all are working voters.
         boolean hasThreeVoters = status.path("spareVoters").asInt() == 1;
         for (JsonNode member : status.path("members")) {
             if (hasThreeVoters && member.path("role").asText().equals("leader")) {
@@ -57,7 +63,7 @@ record PandoSubject(String name, String home, String javaHome, List<String> reci
                 map::putAsync,
                 key -> map.getAsync(key, Consistency.LINEARIZABLE)
                         .thenApply(value -> value.orElseThrow().bytes()),
-                number -> () -> locks.acquireAsync("lock", "contender" + number, LEASE, LEASE)
+                contender -> () -> locks.acquireAsync("lock", "contender" + contender, LEASE, LEASE)
                         .thenApply(held -> new Hold(held.orElseThrow().token(), held.orElseThrow()::closeAsync)));
     }
 }
