@@ -2,7 +2,7 @@ package dev.pando;
 
 /**
  * The member could not join within the join timeout, or the cluster rejected it. Retrying with the same data directory
- * is safe, unless the message says that the member has left again and its directory must be emptied.
+ * is safe.
  *
  * @apiNote Application API.
  */

@@ -332,7 +332,12 @@ public interface Member extends AutoCloseable {
 
     /**
      * Leaves the cluster and closes this member. The member finishes its pending appends, transfers leadership if it is
-     * the leader, and waits until its removal is committed. It cannot be resumed from its data afterwards.
+     * the leader, and waits until its removal is committed.
+     *
+     * <p>The member cannot be resumed afterwards. A {@link RaftOptions#join} from the same directory joins as a new
+     * member. It first moves the old data to {@code before-rejoin} in that directory, replacing any earlier copy. A
+     * member that an operator has removed or asked to leave stays out until its directory is emptied, and so does a
+     * member with a {@link RaftOptions#logStore}.
      *
      * @throws NotDoneException if this member is the last voter, which can only be closed
      * @throws OutcomeUnknownException if no leader responds within {@link RaftOptions#joinTimeout}, or the thread is

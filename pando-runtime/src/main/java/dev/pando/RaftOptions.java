@@ -363,11 +363,7 @@ public final class RaftOptions {
     /**
      * Makes {@link Member#close} leave the cluster first, waiting up to {@link #joinTimeout}. A member that cannot leave,
      * because it is the last voter or there is no quorum, closes anyway and can be resumed. Do not use this option with
-     * rolling restarts, because each restart shrinks the cluster.
-     *
-     * <p>After the member has left, {@link #join} with this option joins as a new member. It first moves the old data to
-     * {@code before-rejoin} in the data directory, replacing any earlier copy. A member that an operator removed or asked
-     * to leave stays out until its directory is emptied, and so does a member with a {@link #logStore}.
+     * rolling restarts, because each restart shrinks the cluster. See {@link Member#leave} for joining again.
      */
     public RaftOptions leaveOnClose() {
         return with(b -> b.leaveOnClose = true);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Closing a durable member that has {@link RaftOptions#leaveOnClose}, and what its directory allows afterwards. */
+/** A durable member that leaves, above all through {@link RaftOptions#leaveOnClose}, and what its directory allows then. */
 @Tag("real-clock")
 @Tag("slow")
 final class LeaveOnCloseTest {
@@ -88,9 +88,22 @@ final class LeaveOnCloseTest {
                                 + " can't be resumed from " + dir.resolve("1") + ". Join the cluster through a running"
                                 + " member instead.");
             }
-            assertThatThrownBy(() -> staying("1").join(":0", via(second)))
-                    .isInstanceOf(InvalidDataException.class)
-                    .hasMessageEndingWith("Join as a new member with an empty data directory.");
+        }
+    }
+
+    @Test
+    void aMemberThatCalledLeaveJoinsAgainFromTheSameDirectory() {
+        try (Member seed = staying("1").start(":0")) {
+            Member first = staying("2").join(":0", via(seed));
+            long index = append(first, "kept");
+            first.leave();
+
+            try (Member again = staying("2").join(":0", via(seed))) {
+                assertThat(again.self().id()).isNotEqualTo(first.self().id());
+                assertThat(voters(seed)).containsExactlyInAnyOrder(seed.self(), again.self());
+                assertThat(read(again, index)).isEqualTo("kept");
+                assertThat(dir.resolve("2/before-rejoin/identity")).exists();
+            }
         }
     }
 

@@ -22,6 +22,7 @@ import dev.pando.http.status.StatusCache;
 import dev.pando.http.status.StatusJson;
 import dev.pando.http.status.Timeline;
 import dev.pando.http.streams.StreamingResponse;
+import dev.pando.internal.Dismissible;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -107,8 +108,13 @@ final class MemberEndpoints {
     /** Removes a member. Succeeds if the member is already absent. */
     private void remove(Exchange exchange) {
         MemberId id = id(exchange.parameter());
-        CompletableFuture<Void> removed = id.equals(member.self().id()) ? member.leaveAsync() : member.removeAsync(id);
+        CompletableFuture<Void> removed = id.equals(member.self().id()) ? leave() : member.removeAsync(id);
         exchange.then(removed, done -> exchange.respond(204));
+    }
+
+    /** An application's own wrapper of the member has only the public method. */
+    private CompletableFuture<Void> leave() {
+        return member instanceof Dismissible own ? own.leaveForOperator() : member.leaveAsync();
     }
 
     private void reconfigure(Exchange exchange) {

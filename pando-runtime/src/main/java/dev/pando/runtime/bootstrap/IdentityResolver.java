@@ -50,7 +50,7 @@ final class IdentityResolver {
             directory.save(created);
             return created;
         }
-        if (found.mayRejoin() && options.leavesOnClose()) {
+        if (found.mayRejoin()) {
             WitnessChecks.checkStoredRole(options, found, directory.path());
             return rejoin(directory, found, intent, advertised, via);
         }

@@ -317,9 +317,7 @@ public final class MemberLauncher implements AutoCloseable {
                         false, LaunchFailures.abandonTimeoutMs(options.electionTimeoutMs()), TimeUnit.MILLISECONDS)
                 .join(); // even if interrupted
         if (hasLeft) {
-            String left = " The member had just become a voter and has left again, so its data cannot be reused: move"
-                    + " its data directory away before it joins again.";
-            String message = Failures.messageOf(failure) + left;
+            String message = Failures.messageOf(failure) + " The member had just become a voter, and has left again.";
             return failure instanceof InterruptedOperationException
                     ? new InterruptedOperationException(message, new InterruptedException())
                     : new JoinException(message, failure);

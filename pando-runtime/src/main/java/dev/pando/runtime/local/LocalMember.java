@@ -29,6 +29,7 @@ import dev.pando.admin.AdminOperation;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
+import dev.pando.internal.Dismissible;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.CompactionIndex;
 import dev.pando.internal.argument.Timeouts;
@@ -58,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  * {@link LocalLog}, {@link LocalSync}, {@link LocalSessions}, {@link AdminCall} and {@link MemberCloser}. Called by any
  * thread.
  */
-public final class LocalMember implements Member, AccessControlled, AppliedBarrier {
+public final class LocalMember implements Member, AccessControlled, AppliedBarrier, Dismissible {
     /** Long enough for one failed leadership transfer and a second, successful one. */
     private static final int TRANSFER_ELECTION_TIMEOUTS = 6;
 
@@ -448,6 +449,11 @@ public final class LocalMember implements Member, AccessControlled, AppliedBarri
     @Override
     public CompletableFuture<Void> leaveAsync() {
         return closer.leaveAsync();
+    }
+
+    @Override
+    public CompletableFuture<Void> leaveForOperator() {
+        return closer.leaveForOperator();
     }
 
     @Override

@@ -19,6 +19,7 @@ import dev.pando.runtime.statemachine.StateMachineRunner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -108,15 +109,23 @@ final class MemberCloser {
 
     /** Returns a future that completes when the member has left and stopped, or fails at the first obstacle. */
     CompletableFuture<Void> leaveAsync() {
+        return leaveBy(lifecycle::leave);
+    }
+
+    CompletableFuture<Void> leaveForOperator() {
+        return leaveBy(lifecycle::leaveForOperator);
+    }
+
+    private CompletableFuture<Void> leaveBy(Supplier<CompletableFuture<Void>> procedure) {
         CompletableFuture<Void> left = loops.snapshotsGuard.newFuture();
-        node.loop().execute(() -> startLeaving(left));
+        node.loop().execute(() -> startLeaving(procedure, left));
         watch.stopped().whenComplete((done, blocked) -> failIfBlocked(left, blocked));
         closed.whenComplete((ended, cause) -> completeAfterStop(left, cause));
         return left;
     }
 
-    private void startLeaving(CompletableFuture<Void> left) {
-        lifecycle.leave().whenComplete((done, failure) -> {
+    private void startLeaving(Supplier<CompletableFuture<Void>> procedure, CompletableFuture<Void> left) {
+        procedure.get().whenComplete((done, failure) -> {
             if (failure != null) {
                 left.completeExceptionally(failure);
             }

@@ -242,7 +242,7 @@ public final class MembershipLifecycle {
 
     // ---- leaving ----
 
-    /** Like {@link #leave}, for a request from a client. */
+    /** Like {@link #leave}, for a request from a client or over HTTP. */
     public CompletableFuture<Void> leaveForOperator() {
         isLeaveRequestedByOperator = true;
         return leave();
@@ -296,7 +296,7 @@ public final class MembershipLifecycle {
             return;
         }
         hasLeft = true;
-        resources.identity().removed(node.config().options().leavesOnClose() && !isLeaveRequestedByOperator);
+        resources.identity().removed(/* mayRejoin= */ !isLeaveRequestedByOperator);
         CompletableFuture<Void> future = leaving == null ? new CompletableFuture<>() : leaving.future();
         resources.loops().callbacks.execute(() -> {
             future.complete(null);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param state the lifecycle state
  * @param advertised the {@code host:port} address at which others reach the member
  * @param admission how the member joins its cluster
- * @param mayRejoin whether the member is {@link State#REMOVED} because it left by itself, with the option to join again
+ * @param mayRejoin whether the member is {@link State#REMOVED} because it left by itself, and so may join again
  *     as a new member in the same directory
  * @param isLoneSeed whether the member is known to have bootstrapped or restored a cluster that never had another voter
  * @param raisedEntryLimit the highest maximum entry size of the member's starts, in bytes; 0 unless above the default
