@@ -25,7 +25,7 @@ record FencedReplica(Disk disk, HostDirectory host, ReplicaRecord record) implem
 
     /** Returns empty unless the directory is that of a fenced replica. */
     static Optional<FencedReplica> find(Disk disk, Path hostPath, Path replica) throws IOException {
-        HostDirectory host = HostDirectory.openExisting(new ScratchDisk(disk), hostPath, DryRunNotices.TO_LOGGER);
+        HostDirectory host = HostDirectory.openExisting(new ScratchDisk(disk), hostPath, InMemoryNotices.TO_LOGGER);
         for (ReplicaRecord record : host.records()) {
             if (host.pathOf(record).equals(replica) && isFenced(host, record)) {
                 return Optional.of(new FencedReplica(disk, host, record));

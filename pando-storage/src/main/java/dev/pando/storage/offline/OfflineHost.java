@@ -80,7 +80,7 @@ public final class OfflineHost {
      */
     public static void forEachReplica(Disk disk, Path path, boolean isInMemory, Visitor visitor) throws IOException {
         try (StoppedHost host = isInMemory
-                ? StoppedHost.inMemory(disk, path, DryRunNotices.TO_LOGGER)
+                ? StoppedHost.inMemory(disk, path, InMemoryNotices.TO_LOGGER)
                 : StoppedHost.onDisk(disk, path)) {
             Map<String, ReplicaRecord> current = new LinkedHashMap<>();
             for (ReplicaRecord record : host.directory().records()) {

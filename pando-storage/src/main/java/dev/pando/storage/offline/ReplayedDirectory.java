@@ -52,7 +52,7 @@ public record ReplayedDirectory(
         }
         Path replica = asHostNamesIt(disk, hostPath, path);
         StoppedHost host = isInMemory
-                ? StoppedHost.inMemory(disk, hostPath, DryRunNotices.TO_LOGGER)
+                ? StoppedHost.inMemory(disk, hostPath, InMemoryNotices.TO_LOGGER)
                 : StoppedHost.onDisk(disk, hostPath);
         String group = null;
         String refusal = null;

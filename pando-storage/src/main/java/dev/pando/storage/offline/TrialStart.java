@@ -73,7 +73,7 @@ public record TrialStart(
                 options.random(),
                 options.highestLevel(),
                 options.unfilledFrom(),
-                new DryRunNotices(options.notices()),
+                new InMemoryNotices(options.notices()),
                 options.firstSegmentBytes());
     }
 

@@ -20,7 +20,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** The log messages about changes that stay in memory. */
-class DryRunNoticesTest {
+class InMemoryNoticesTest {
     private static final Path DIRECTORY = Path.of("/data");
     private static final MemberId SELF = new MemberId(1, 2);
 
@@ -48,7 +48,7 @@ class DryRunNoticesTest {
             /* firstSegmentBytes= */ 0);
 
     @Test
-    void a_change_on_an_overlay_is_logged_as_a_dry_run() throws IOException {
+    void aChangeOnAnOverlayIsLoggedAsAnInspection() throws IOException {
         MemoryDisk disk = withLostVote();
         try (DataDirectory overlay = TrialStart.openOverlay(disk, DIRECTORY, options);
                 LogRepair repair = overlay.examineGroup(LogStoreContract.GROUP)) {
@@ -57,7 +57,7 @@ class DryRunNoticesTest {
         }
         assertThat(messages)
                 .anyMatch(message -> message.contains("recreated the lost vote file"))
-                .allMatch(message -> message.startsWith("In a dry run, which changes no file: "));
+                .allMatch(message -> message.startsWith("While inspecting the stored data in memory: "));
     }
 
     private MemoryDisk withLostVote() throws IOException {
