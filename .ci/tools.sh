@@ -33,6 +33,14 @@ has_kubernetes() {
   conda_create "$kubernetes" kubernetes-server --no-deps kubernetes-server=1.34 kubernetes-client=1.34 etcd
 }
 
+# Adds conda-forge's MkDocs to the end of the PATH, or else installs Debian's.
+has_mkdocs() {
+  if conda_install mkdocs; then
+    PATH=$PATH:$(conda_prefix mkdocs)/bin
+  fi
+  has_command mkdocs mkdocs
+}
+
 has_namespaces() {
   [[ $(id -u) == 0 ]] && has_command iproute2 ip && unshare --net --mount true
 }
@@ -47,6 +55,7 @@ has_tool() {
     kubernetes) has_kubernetes ;;
     history) [[ $(git rev-parse --is-shallow-repository 2>/dev/null) == false ]] ;;
     locales) [[ -f /usr/share/i18n/locales/tr_TR ]] || has_command locales locale-gen ;;
+    mkdocs) has_mkdocs ;;
     mvn) command -v mvn >/dev/null ;; # Debian's is too old
     systemd-analyze) has_command systemd systemd-analyze ;;
     namespaces) has_namespaces ;;

@@ -6,8 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 
-/** Generates the memory section of the configuration reference, by filling {@link HeapLimit}'s values into a template. */
+/** Generates the configuration reference, by filling the options' ranges and the heap's limits into a template. */
 final class LimitsReference {
+    static final String PAGE = "docs/reference/configuration.md";
+
     /** The buffers that writers alone can fill. */
     private static final Set<HeapLimit> WRITE_PATH = Set.of(
             HeapLimit.PENDING_APPENDS,
@@ -16,7 +18,7 @@ final class LimitsReference {
             HeapLimit.CACHED_RESULTS,
             HeapLimit.RECEIVED_PACKETS);
 
-    private static final String TEMPLATE = "dev/doc-tests/memory.template";
+    private static final String TEMPLATE = "dev/doc-tests/configuration.template";
 
     /** A heap at which no limit has reached its maximum. */
     private static final long SMALL_HEAP_BYTES = 64 << 20;
@@ -28,6 +30,7 @@ final class LimitsReference {
         for (HeapLimit limit : HeapLimit.values()) {
             text = fill(text, limit.name(), describe(limit));
         }
+        text = fill(text, "RANGES", OptionsReference.ranges());
         text = fill(text, "HEADROOM", HeapLimit.HEADROOM);
         text = fill(text, "BASE", OptionsReference.bytes(HeapLimit.BASE_BYTES));
         text = fill(text, "REPLICA", OptionsReference.bytes(HeapLimit.REPLICA_BYTES));

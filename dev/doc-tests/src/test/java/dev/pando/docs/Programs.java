@@ -33,7 +33,7 @@ final class Programs {
                 .collect(joining(File.pathSeparator));
     }
 
-    static String firstLine(Process process) throws Exception {
+    static String nextLine(Process process) throws Exception {
         return CompletableFuture.supplyAsync(
                         () -> process.inputReader(UTF_8).lines().findFirst().orElse(""))
                 .get(2, TimeUnit.MINUTES);

@@ -110,7 +110,7 @@ final class ReadmeTest {
             }
             List<String> lines = new ArrayList<>();
             for (Process member : members) {
-                lines.add(Programs.firstLine(member));
+                lines.add(Programs.nextLine(member));
             }
             return lines;
         } finally {

@@ -2,6 +2,7 @@ package dev.pando.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.cli.support.ExitCode;
 import dev.pando.internal.limit.HeapLimit;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +31,25 @@ final class ReferencesTest {
         assertThat(stale)
                 .as("outdated pages: run dev/doc-tests/references and commit the result")
                 .isEmpty();
+    }
+
+    @Test
+    void theCliPageHasEveryExitCode() throws IOException {
+        List<String> rows = Stream.of(ExitCode.values())
+                .map(code -> "| " + code.code() + " | " + code.meaning() + " |")
+                .toList();
+
+        assertThat(Files.readAllLines(Documentation.ROOT.resolve(CommandsReference.PAGE)))
+                .filteredOn(line -> line.matches("\\| \\d+ \\|.*"))
+                .isEqualTo(rows);
+    }
+
+    @Test
+    void theSiteAddsTheDescriptionsOfOptionsAndCommands() throws IOException {
+        Map<String, String> lists = References.lists(Documentation.ROOT);
+
+        assertThat(lists.get(LimitsReference.PAGE)).contains("| `dataDir(Path directory)` | Sets the directory");
+        assertThat(lists.get(CommandsReference.PAGE)).contains("## pando groups create");
     }
 
     @Test

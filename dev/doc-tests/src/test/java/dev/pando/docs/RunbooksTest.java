@@ -102,6 +102,19 @@ final class RunbooksTest {
     }
 
     @Test
+    void theArchivesReadmeStartsAMapAndUsesIt() throws IOException {
+        List<String> commands = Files.readAllLines(Documentation.ROOT.resolve("deploy/archive/README.md")).stream()
+                .filter(line -> line.startsWith("bin/pando ") && line.contains("a,b,c"))
+                .toList();
+        assertThat(commands).hasSize(3).first().asString().contains(" --map ");
+
+        machines.start(commands.get(0), "a", "b", "c");
+        succeed(commands.get(1), "a");
+
+        assertThat(succeed(commands.get(2), "a")).isEqualToIgnoringNewLines("blue");
+    }
+
+    @Test
     void aRecoveredClusterDeniesTheWithdrawnClient() throws IOException {
         startProtectedCluster();
         machines.stopAll();

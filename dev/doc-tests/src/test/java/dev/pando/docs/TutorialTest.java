@@ -73,7 +73,7 @@ final class TutorialTest {
                 servers.add(startServer(peers, port));
             }
             for (Process server : servers) {
-                assertThat(Programs.firstLine(server)).isEqualTo(expected);
+                assertThat(Programs.nextLine(server)).isEqualTo(expected);
             }
         } finally {
             servers.forEach(Process::destroyForcibly);
