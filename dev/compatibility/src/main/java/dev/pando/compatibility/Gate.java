@@ -52,7 +52,24 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Runs the checks and reports their results. Started by {@code dev/compatibility/run}, which supplies the builds. */
+/**
+ * Runs the checks and reports their results. Started by {@code dev/compatibility/run}, which supplies the builds. The
+ * comment of each check's class says what must hold. No check covers:
+ *
+ * <ul>
+ *   <li>The names of commands, options, routes and metrics, the structure of JSON output, Flight Recorder events, the
+ *       console, and the starter's health details.
+ *   <li>Stored queue delays, lock waiters without a session, custom log stores, a state machine's move from the heap to
+ *       disk, the origin of its initial files, records of a full disk, alarms and quarantines.
+ *   <li>A fleet's unfinished operations and {@code former.metadata}, merged or rebuilt fleets, services in a fleet, and
+ *       the directory of a standalone host of 0.3 or later.
+ *   <li>Expired request keys, an index that is being built, and the last run of a repeating job.
+ *   <li>The deadlines, own snapshot codec and clients of another version of a service that is not transactional.
+ *   <li>A transactional service's import, failed migration, move to RocksDB, and calls in flight during a restart.
+ *   <li>The JDBC driver's import, a stored lock that has waiters, and a crash while versions are mixed.
+ *   <li>Mixed versions with queues, counters, elections, a fleet's access policy, or hosts with state on disk.
+ * </ul>
+ */
 @Command(name = "dev/compatibility/run")
 public final class Gate implements Callable<Integer> {
     /** A check often waits for a disk or a timer, so three keep two cores busy. */
