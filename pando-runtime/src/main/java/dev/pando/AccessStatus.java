@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param problem why the file's present content is not in use; empty if it is
  * @param denials the requests denied since the server started, including those that {@link Mode#AUDIT} only logs
  * @param certificateProblem says that the policy denies this server's own certificate, or that of a server which it is
- *     trying to reach; otherwise empty. Since 0.5
+ *     trying to reach; otherwise empty
  * @param certificateExpiry when the first certificate expires in the chain from this server's own to its root CA; empty
- *     without TLS files. {@link #equals} ignores it. Since 0.5
+ *     without TLS files. {@link #equals} ignores it
  * @apiNote Application API.
  */
 public record AccessStatus(

@@ -14,9 +14,9 @@ import java.util.Optional;
  *     A name that was started more than once appears once for each cluster
  * @param hosts sorted by address
  * @param fleet empty if the hosts are standalone
- * @param troubles what is wrong and how to fix it, in the order in which to do so; since 0.4
+ * @param troubles what is wrong and how to fix it, in the order in which to do so
  * @param isFiltered whether an access policy may have hidden groups, with their troubles, operations and share of the
- *     hosts' loads; since 0.4
+ *     hosts' loads
  * @apiNote Application API.
  */
 public record GroupListing(
@@ -85,7 +85,7 @@ public record GroupListing(
      * @param problem why it has failed, or is unhealthy because of a halted state machine or its disk; otherwise empty
      * @param commitIndex the highest committed index that it has; 0 unless it is running
      * @param memberState {@code halted} or {@code replaying}, if that is its {@linkplain Status.MemberStatus#state
-     *     state as a member} and its host has release 0.5 or later; otherwise empty; since 0.5
+     *     state as a member}; otherwise empty
      */
     public record Replica(
             String host,
@@ -101,7 +101,7 @@ public record GroupListing(
      *
      * @param replicas how many of the groups' replicas are or should be there
      * @param problem why it did not respond, or empty if it did
-     * @param access its access policy; empty if it did not respond; since 0.4
+     * @param access its access policy; empty if it did not respond
      */
     public record HostLoad(String address, int replicas, int leaders, String problem, Optional<AccessStatus> access) {
 

@@ -13,8 +13,8 @@ import java.util.List;
  * @param storage disk usage, and the activity of the shared journal
  * @param network the connections to other hosts and to clients; each carries many groups
  * @param connectedHosts the addresses of the hosts to which a connection is open, sorted. An unused connection closes
- * @param recovery what the host and its fleet keep stopped or have lost; since 0.4
- * @param access the host's access policy; since 0.4
+ * @param recovery what the host and its fleet keep stopped or have lost
+ * @param access the host's access policy
  * @apiNote Application API.
  */
 public record HostStatus(
@@ -44,7 +44,7 @@ public record HostStatus(
      * @param conflicts the names that several clusters claim
      * @param trashedReplicas the replicas in this host's trash
      * @param trashBytes the size of those replicas
-     * @param hasConflict whether the host has the alarm {@link Trouble.Kind#RECOVERY_CONFLICT}; since 0.5
+     * @param hasConflict whether the host has the alarm {@link Trouble.Kind#RECOVERY_CONFLICT}
      */
     public record RecoveryState(
             boolean isFenced,
@@ -77,9 +77,8 @@ public record HostStatus(
      * @param degraded leaders of a group with a member that is unreachable, stalled, repairing or unhealthy
      * @param withoutSpare leaders of a group that can commit, has three or more voters, and has no {@linkplain
      *     Status#spareVoters spare voter}
-     * @param partlyCompared replicas with {@linkplain Vitals#partlyComparedMachines partly compared} state machines.
-     *     Since 0.4
-     * @param failing replicas with an {@linkplain Status#ownFailures ongoing failure}. Since 0.6
+     * @param partlyCompared replicas with {@linkplain Vitals#partlyComparedMachines partly compared} state machines
+     * @param failing replicas with an {@linkplain Status#ownFailures ongoing failure}
      */
     public record Conditions(
             int leading,

@@ -8,7 +8,7 @@ import dev.pando.core.membership.MemberId;
  * @param id the member's id, which lasts as long as its data
  * @param address the address at which other members reach it, as {@code host:port}; {@code unknown-ID.invalid:0} if
  *     another member has taken its address and it has not reported a new one
- * @param isWitness whether the member is a {@linkplain RaftOptions#witness witness}. Since 0.4
+ * @param isWitness whether the member is a {@linkplain RaftOptions#witness witness}
  * @apiNote Application API.
  */
 public record Peer(MemberId id, String address, boolean isWitness) {

@@ -33,13 +33,13 @@ import java.util.Optional;
  *     its disk is full or stalled, or a state machine is halted. It is 0 without a quorum. A follower reports the
  *     number that it last received from the leader, normally within the last election timeout, and 0 until then. The
  *     last voter that is no witness is never spare
- * @param access the reporting member's access policy; since 0.4
+ * @param access the reporting member's access policy
  * @param peerAccess the policies that other members have recently reported: a leader knows its followers', and a
  *     follower its leader's. Empty if none of these members has a policy, and for a group on hosts, where
- *     {@link GroupListing.HostLoad#access} has them; since 0.4
- * @param alarms the problems that wait for an operator, as far as the reporting member knows; since 0.5
+ *     {@link GroupListing.HostLoad#access} has them
+ * @param alarms the problems that wait for an operator, as far as the reporting member knows
  * @param failures the reporting member's ongoing failures. A leader adds those that its followers have recently
- *     reported; since 0.6
+ *     reported
  * @apiNote Application API.
  */
 public record Status(
@@ -165,7 +165,7 @@ public record Status(
      * @param roundTripMicros the recent time from a leader's request to the member's response, which may include an
      *     fsync, or -1 if unknown
      * @param protocolLevel the highest protocol level that the member supports or is capped at, or -1 if unknown
-     * @param isWitness whether the member is a {@linkplain RaftOptions#witness witness}, in any role; since 0.4
+     * @param isWitness whether the member is a {@linkplain RaftOptions#witness witness}, in any role
      */
     public record MemberStatus(
             MemberId id,

@@ -29,7 +29,7 @@ public record Trouble(
 
     /** The kinds of trouble, in the order in which to resolve them. Later releases may add kinds. */
     public enum Kind {
-        /** Hosts were moved or recovered from a copy whose original runs too, and both sides serve; since 0.5. */
+        /** Hosts were moved or recovered from a copy whose original runs too, and both sides serve. */
         RECOVERY_CONFLICT,
         /** A host of version 0.4 has found that the fleet was rebuilt from a copy of a host that still runs. */
         FLEET_IS_COPY,
@@ -53,9 +53,9 @@ public record Trouble(
         REPLICA_FAILED,
         /** A host does not have a replica that the group counts on. */
         REPLICA_MISSING,
-        /** A group has an {@linkplain Alarm.Kind#DISPUTED alarm about disputed results}; since 0.5. */
+        /** A group has an {@linkplain Alarm.Kind#DISPUTED alarm about disputed results}. */
         RESULTS_DISPUTED,
-        /** A replica is {@linkplain Alarm.Kind#OUTVOTED outvoted}; since 0.5. */
+        /** A replica is {@linkplain Alarm.Kind#OUTVOTED outvoted}. */
         REPLICA_OUTVOTED,
         /**
          * A replica runs, but its state machine has halted, its disk has a problem, or it has a {@link Status.Failure}.
@@ -133,11 +133,11 @@ public record Trouble(
         MERGE,
         /** Lift the host's fence. */
         UNFENCE,
-        /** {@link PandoClient#replaceState}, for the host's replica of the group; since 0.5. */
+        /** {@link PandoClient#replaceState}, for the host's replica of the group. */
         REPLACE_STATE,
-        /** {@link PandoClient#dismissAlarm}, for the group, or without one {@link Groups#dismissAlarm}; since 0.5. */
+        /** {@link PandoClient#dismissAlarm}, for the group, or without one {@link Groups#dismissAlarm}. */
         DISMISS_ALARM,
-        /** {@link Groups#giveUpOldHosts}; since 0.5. */
+        /** {@link Groups#giveUpOldHosts}. */
         GIVE_UP_OLD;
 
         /** Returns the name that the CLI and the HTTP API use, such as {@code remove-host}. */

@@ -14,7 +14,7 @@ package dev.pando;
  * @param divergedMachines the number of state machines whose results have {@linkplain MemberEvent.Kind#DIVERGED
  *     differed} between members, and whose {@linkplain Status#alarms alarm} no operator has settled
  * @param partlyComparedMachines the number of state machines whose results cannot be compared in full with another
- *     member's, as during an upgrade that adds a JSON field. A divergence may go undetected meanwhile. Since 0.4
+ *     member's, as during an upgrade that adds a JSON field. A divergence may go undetected meanwhile
  * @apiNote Application API.
  */
 public record Vitals(

@@ -24,8 +24,8 @@ public sealed interface Verdict {
      * @param electionTimeoutMs its election timeout, or 0 if it does not state one
      * @param descent the clusters from which its cluster was recovered
      * @param maxAppendBytes its size limit for a client's new appends; lower than {@code maxEntryBytes} if the cluster
-     *     has or had a higher limit. Since 0.5
-     * @param expectsPolicy whether it expects a new member to have an access policy; empty if not stated. Since 0.5
+     *     has or had a higher limit
+     * @param expectsPolicy whether it expects a new member to have an access policy; empty if not stated
      */
     record Welcome(
             int level,

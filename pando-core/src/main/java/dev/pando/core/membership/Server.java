@@ -6,7 +6,7 @@ package dev.pando.core.membership;
  * @param id the member's id
  * @param address the {@code host:port} at which other members reach it; resolved again for each connection
  * @param isWitness whether the member stores the log and snapshots without running state machines. Fixed when the
- *     member joins. Since 0.4
+ *     member joins
  * @apiNote Application API.
  */
 public record Server(MemberId id, String address, boolean isWitness) implements Comparable<Server> {

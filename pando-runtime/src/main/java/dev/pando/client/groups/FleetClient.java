@@ -328,8 +328,7 @@ public final class FleetClient {
                     if (!givesUpOld) {
                         return completedFuture(members);
                     }
-                    // A host of version 0.4, or one that another caller asked first, has rebuilt without the
-                    // declaration.
+                    // A host that another caller asked first may have rebuilt without the declaration.
                     return SideDecisions.confirmRebuild(census, members.get(0)).thenApply(done -> members);
                 });
     }

@@ -15,7 +15,7 @@ public final class RejectionMarks {
     /** Starts the rejection of a command that has waited too long, or would have to. */
     public static final String OVERLOAD = "The command was taken from the queue and not run, because ";
 
-    /** Ends the encoded rejection of a command whose handler has failed. Callers since 0.7 do not see it. */
+    /** Ends the encoded rejection of a command whose handler has failed. Callers do not see it. */
     public static final String HANDLER_FAILED = " (handler failure)";
 
     /** Occurs in the rejection of a command that a member cannot decode. */

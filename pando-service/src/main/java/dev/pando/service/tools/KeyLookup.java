@@ -102,7 +102,7 @@ public record KeyLookup(String command, UUID id, List<Long> fingerprints, boolea
         Result result;
         try {
             result = ExactJson.convert(BuiltIn.decodeResult(response.get()), Result.class);
-        } catch (IllegalArgumentException | NotDoneException unsupported) { // by a release before 0.7, or for this role
+        } catch (IllegalArgumentException | NotDoneException unsupported) { // not offered, or not for this role
             throw rejection;
         } catch (RuntimeException e) {
             throw unknown("its request key could not be looked up. Retry it with the same key.", rejection, e);

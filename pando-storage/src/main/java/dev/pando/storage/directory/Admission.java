@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param via the {@code host:port} addresses to join through; empty for the member that bootstraps the cluster
  * @param isReplica whether the member joins as a non-voting read replica
  * @param replaced the member that this one replaces because its disk was lost; null if none
- * @param isWitness whether the member is a witness; since 0.4
+ * @param isWitness whether the member is a witness
  */
 public record Admission(
         List<String> via, boolean isReplica, @Nullable MemberId replaced, boolean isWitness) {
