@@ -146,8 +146,8 @@ public record TlsOptions(
      * Returns options for an initialised context, with the defaults. Its key manager supplies the certificate, and its
      * trust manager decides which CAs to trust. Pando still requires TLS 1.3 and a certificate from every peer, and
      * checks the host name and the member mark. A context that has no key or trusts any certificate is rejected at
-     * start-up. Renewal is up to the context's managers, and an open connection lasts until its
-     * peer's certificate expires.
+     * start-up. Renewal is up to the context's managers, and Pando does not warn before an expiry. An open connection
+     * or resumed session lasts until its peer's certificate expires, even if the context stops trusting its CA.
      */
     public static TlsOptions of(SSLContext context) {
         return withoutPemKey(null, null, null, Objects.requireNonNull(context, "context"));

@@ -166,9 +166,9 @@ final class RunbooksTest {
         succeed("pando put colour green --via a", "a");
 
         machines.stopAll();
-        machines.start(documented("security.md", "pando run "), "a", "b");
+        machines.start(documented("security.md", "--peers a,b,c"), "a", "b");
         assertThat(succeed("pando get colour --via a,b" + AS_ADMIN, "a")).isEqualTo("green");
-        machines.start(documented("security.md", "pando run "), "c");
+        machines.start(documented("security.md", "--peers a,b,c"), "c");
 
         succeed("pando put colour blue --via c" + AS_ADMIN, "a");
         succeed(documented("security.md", "pando status "), "a");

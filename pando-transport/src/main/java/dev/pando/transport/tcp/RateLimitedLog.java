@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A rate-limited logger for events that remote peers can cause, so that flooding the port cannot flood the
- * application's log output. Thread-safe.
+ * application's log output. A topic is logged once per 10 s, and that interval doubles up to an hour. Thread-safe.
  */
 final class RateLimitedLog {
     private static final Logger LOG = LoggerFactory.getLogger(TcpTransport.class);
