@@ -1,4 +1,8 @@
 # Prometheus alerts for Pando clusters and hosts (docs/operations/monitoring.md). List this file under rule_files.
+# If your scrape configuration sets a label named cluster, set honor_labels: true, so that Pando's label is kept.
+# If your certificates are short-lived, as with SPIFFE, lower the thresholds of the two alerts for their expiry.
+# Known limits: after you delete a group that --group-metrics had selected, AllMembersGone fires for a day. If all hosts
+# of a group return with empty disks, no meter counts the group as lost, but `pando groups list` shows it.
 groups:
   - name: pando
     rules:

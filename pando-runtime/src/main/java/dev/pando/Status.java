@@ -137,8 +137,8 @@ public record Status(
             MISMATCH,
 
             /**
-             * The leader has failed to deliver a message from a service's outbox, or a delivery hangs. Ends once all
-             * failed ones are delivered or dropped.
+             * The leader has failed to deliver a message from a service's outbox, or a delivery takes over 30 s. Ends
+             * once all failed ones are delivered or dropped.
              */
             OUTBOX;
 

@@ -18,7 +18,10 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** The JSON log format: one object per line, with Logstash's field names. Thread-safe. */
+/**
+ * The JSON log format: one object per line, with Logstash's field names. Each line has {@code @timestamp}, level,
+ * message, logger_name and thread_name. Some add member, group, groupName, term or stack_trace. Thread-safe.
+ */
 final class JsonLines {
     /** The logger of the lines that commands print themselves. */
     private static final String CLI_LOGGER = "dev.pando.cli";
