@@ -39,6 +39,7 @@ import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -302,7 +303,7 @@ final class PandoHostMetricsTest {
         new PandoHostMetrics(host).bindTo(registry);
 
         assertThat(Files.readAllLines(Path.of("..", "docs", "reference", "metrics.md")))
-                .filteredOn(line -> line.startsWith("| `pando.host."))
+                .filteredOn(line -> line.startsWith("- `pando.host."))
                 .containsExactlyInAnyOrderElementsOf(registry.getMeters().stream()
                         .map(meter -> row(meter.getId()))
                         .distinct()
@@ -311,7 +312,9 @@ final class PandoHostMetricsTest {
 
     private static String row(Meter.Id meter) {
         String type = meter.getType().name().toLowerCase(Locale.ROOT);
-        String unit = Objects.requireNonNullElse(meter.getBaseUnit(), "");
-        return "| `%s` | %s | %s | %s |".formatted(meter.getName(), type, unit, meter.getDescription());
+        String marks = Stream.of(type, meter.getBaseUnit())
+                .filter(mark -> mark != null && !mark.equals("gauge"))
+                .collect(Collectors.joining(", ", " (", ")"));
+        return "- `%s`%s: %s".formatted(meter.getName(), marks.replace(" ()", ""), meter.getDescription());
     }
 }

@@ -22,11 +22,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -309,16 +309,16 @@ final class PandoMetricsTest {
         }
         List<String> documented = Files.readString(Path.of("..", "docs", "reference", "metrics.md"))
                 .lines()
-                .filter(line -> line.startsWith("| `pando.") && !line.startsWith("| `pando.host."))
-                .map(line -> line.substring(0, line.lastIndexOf('|', line.length() - 2))
-                        .strip())
+                .filter(line -> line.startsWith("- `pando.") && !line.startsWith("- `pando.host."))
                 .toList();
         assertThat(documented).containsExactlyInAnyOrderElementsOf(rows);
     }
 
     private static String row(Meter.Id meter) {
         String type = meter.getType().name().toLowerCase(Locale.ROOT);
-        String unit = Objects.requireNonNullElse(meter.getBaseUnit(), "");
-        return "| `%s` | %s | %s | %s".formatted(meter.getName(), type, unit, meter.getDescription());
+        String marks = Stream.of(type, meter.getBaseUnit())
+                .filter(mark -> mark != null && !mark.equals("gauge"))
+                .collect(Collectors.joining(", ", " (", ")"));
+        return "- `%s`%s: %s".formatted(meter.getName(), marks.replace(" ()", ""), meter.getDescription());
     }
 }
