@@ -42,7 +42,7 @@
 
   <build>
     <plugins>
-      <!-- The simulated disk is test code here and ships in pando-testkit (docs/internals/decisions.md). -->
+      <!-- The simulated disk is test code here and ships in pando-testkit, to avoid a dependency cycle. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>

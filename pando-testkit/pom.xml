@@ -54,8 +54,8 @@
 
   <build>
     <plugins>
-      <!-- The simulated disk and network are in the modules that they simulate, whose tests also use them
-           (docs/internals/decisions.md). -->
+      <!-- The simulated disk and network are in the modules that they simulate, whose tests also use them.
+           Compiling them here too avoids a dependency cycle. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>

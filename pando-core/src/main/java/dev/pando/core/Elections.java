@@ -14,6 +14,8 @@ import java.util.Objects;
 /**
  * Runs elections (§3.4). Only a candidate with an up-to-date log can win (§3.6.1). Pre-vote (§9.6) and leader
  * stickiness (§4.2.3) keep elections from disrupting a working leader.
+ *
+ * <p>A candidate does not time out while its own vote is being written, or a slow disk would make it campaign forever.
  */
 final class Elections {
     private final MemberState state;

@@ -14,6 +14,10 @@ import java.util.Locale;
 /**
  * The follower side of replication: accepts the leader's entries (§3.5) or a snapshot (§5.1). A follower acknowledges
  * only entries that are both durable and known to match the leader's log, and truncates only conflicting entries.
+ *
+ * <p>A snapshot from another follower can cover committed entries that the leader lacks. A later leader then exists
+ * (§3.6.3), so this member enters the next term. Its earlier acknowledgements are harmless, because the quorum that
+ * elected the later leader has left the old term.
  */
 final class Following {
     private final MemberState state;

@@ -39,7 +39,7 @@ import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** The requirements of chapter 5 of the dissertation and of docs/internals/snapshots.md for the Raft core. */
+/** The requirements of chapter 5 of the dissertation for the Raft core, and Pando's additions to them. */
 class SnapshotPaperTest {
     private static final Configuration ABC = voters(A, B, C);
 
@@ -662,10 +662,7 @@ class SnapshotPaperTest {
             member.assertReady(ready(9).send(appended(A, C, 4, 9)));
         }
 
-        /**
-         * docs/internals/snapshots.md: no entry is acknowledged until the snapshot is durable, not even one of the
-         * replaced log.
-         */
+        /** No entry is acknowledged until the snapshot is durable, not even one of the replaced log. */
         @Test
         void lateWriteOfTheReplacedLogIsNeverAcknowledged() {
             Member member = laggingFollower();

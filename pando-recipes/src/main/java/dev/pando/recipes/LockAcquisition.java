@@ -15,6 +15,9 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>A grant lasts at most 5 s, so that a dead caller blocks the lock only briefly. A longer lease is therefore renewed
  * first too: the caller must be able to rely on all of it, even if an outage begins at once.
+ *
+ * <p>Even a free lock takes both steps, because a request that is sent in an outage can commit after its caller has
+ * gone.
  */
 final class LockAcquisition extends LockWait<LockHandle> {
     LockAcquisition(ReplicatedLock locks, LockCommand.Acquire request, LeaseTimer timer) {

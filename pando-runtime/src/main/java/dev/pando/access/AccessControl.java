@@ -25,6 +25,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If the file has {@code mode audit}, a request without a grant is logged but proceeds. A member's credential needs
  * no grant. A withdrawn credential is rejected in every mode, even if it is a member's.
+ *
+ * <p>Grants select no keys, because every transaction, range and watch would then need a check of its own. A serial
+ * number counts together with its holder's name, because tools spell an issuer's name in different ways, and a holder
+ * can change its certificate's fingerprint.
  */
 public final class AccessControl {
     /** The principal of a certificate that proves no name. */

@@ -49,6 +49,8 @@ import org.jspecify.annotations.Nullable;
  * The non-blocking part of a client: its connection, session and pending requests. It accepts calls from any thread and
  * executes them on the client's event loop. The loop, transport and random source are injected, so it also runs in the
  * simulator.
+ *
+ * <p>A caller never runs the loop itself, because a stack overflow in the application would then stop a shared client.
  */
 final class ClientEngine implements FailoverConnection.Owner {
     /** How long a client's session may be idle before it expires. */

@@ -28,6 +28,8 @@ import java.util.zip.CRC32C;
  * 50  u16  machine, 0 for the raw log
  * 52       payload
  * </pre>
+ *
+ * <p>Records are not pooled: several threads read each, and an early release would apply wrong bytes.
  */
 public final class LogEntry {
     /** Bytes before the payload. */

@@ -19,6 +19,8 @@ import java.util.Map;
  * <i>original</i>, then still runs in the predecessor, and disputes the replacement until an operator gives up the
  * predecessor.
  *
+ * <p>A clone has no descent. Nor has a restored cluster, because a restore must not stop the backup's source.
+ *
  * @param predecessors the replaced clusters, oldest first; only the latest {@value #MAX_PREDECESSORS} are kept
  * @param originals by predecessor, the member whose data was recovered; absent once the predecessor is given up
  * @param addresses where the predecessors had members, latest first; only as many are kept as fit into a handshake

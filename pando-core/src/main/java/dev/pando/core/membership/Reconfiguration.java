@@ -6,6 +6,9 @@ import java.util.List;
  * An atomic membership change (§4.1 to §4.3): either all of its changes take effect or none does. Changing more than
  * one voter uses joint consensus.
  *
+ * <p>The changes apply in order. A request is invalid if it names a member twice, gives two servers one address, leaves
+ * no full voter, or reuses a removed id.
+ *
  * @param basedOn the index of the configuration that the change is based on; the change is rejected if that is no
  *     longer the current one. 0 accepts any configuration
  * @param changes at most 1,000 changes, applied in order; a member may appear only once

@@ -39,6 +39,10 @@ import java.util.stream.Collectors;
  * metadata for another to absorb. An <em>established</em> fleet has groups and has finished forming, and merges only on
  * an operator's request. A <em>fenced</em> host keeps its groups stopped, and does not enrol.
  *
+ * <p>A mistyped address must not merge two fleets that are in use. A fleet therefore dissolves without a request only
+ * if it has no groups or is still importing its first hosts, was neither formed from a list of peers nor rebuilt, and
+ * shares no group name with the other. If the other was formed from a list of peers, it must have no groups at all.
+ *
  * @param census the hosts that have responded in this attempt
  */
 record Formation(Census census) {

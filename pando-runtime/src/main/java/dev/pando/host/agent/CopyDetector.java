@@ -39,6 +39,9 @@ import java.util.stream.Stream;
  * <p>Two hosts with one id are <em>twins</em>. Their replicas are the same Raft members, so twins must never join the
  * same peers. A twin that would do so is a <em>duplicate</em>, and is fenced. {@link HostFencing} and
  * {@link HostAlarm} store the results.
+ *
+ * <p>A directory looks the same after a move and after a copy, and a cloned machine can keep its address. Only an
+ * operator can therefore declare which side continues. Of two twins, the one with the later declaration does.
  */
 final class CopyDetector {
     /** The alarm about a move ends after this many election timeouts in which the twin has not responded. */

@@ -45,6 +45,8 @@ import org.jspecify.annotations.Nullable;
  * <p>To <em>fence</em> a replica is to stop it and keep its files. The host records the reason as the replica's
  * {@link Standing}; one that fences is an <em>objection</em>. A fleet's <em>successor</em> has absorbed it or was
  * rebuilt from it, and <em>siblings</em> are two rebuilds of one fleet. {@link CopyDetector} explains <em>copies</em>.
+ *
+ * <p>An unresponsive host delays the start by about one election timeout.
  */
 final class Screening {
     private final FleetHost host;

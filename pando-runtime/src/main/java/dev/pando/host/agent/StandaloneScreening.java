@@ -24,6 +24,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>While the host was down, a group may have been recovered elsewhere, or the host's disk may have been restored from
  * a snapshot. Before a replica resumes, the host therefore asks that replica's peers for <em>evidence</em>: their
  * recoveries and commit indexes. A response covers all groups, so each peer is asked only once.
+ *
+ * <p>An unresponsive peer delays the replica by one election timeout, but at most one second.
  */
 final class StandaloneScreening {
     private final FleetHost host;

@@ -3,7 +3,7 @@
  * event loop, <em>the fleet's loop</em>. {@code Enrolment} gets the host into a fleet, {@code Reconciler} keeps its
  * replicas and the metadata in agreement, and {@code FleetServer} serves requests. {@code Screening} and
  * {@code CopyDetector} deal with replicas whose data is outdated or copied. The design is in
- * {@code docs/internals/fleet.md} and {@code docs/internals/disasters.md}.
+ * {@code docs/internals/fleets.md}.
  *
  * <h2>Hosts and fleets</h2>
  *

@@ -30,6 +30,10 @@ import java.util.function.Supplier;
  * <p>A listing needs a role on any group, and its response is filtered. The groups of a recorded operation are known
  * only after a read of the metadata, so the fleet's server checks them then.
  *
+ * <p>Requests between hosts need a member's credential, also in audit mode, and are not audited. Over TCP without TLS,
+ * a host identifies itself by {@code HostRequests.FROM_HOST}. A custom transport must report its members in
+ * {@code Connection.principal()}.
+ *
  * @param metadata returns the host's metadata, which may be outdated
  * @param isKnownHost tells whether an address is that of this host or of one of its peers
  */

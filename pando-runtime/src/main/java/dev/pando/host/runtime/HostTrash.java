@@ -20,6 +20,9 @@ import org.slf4j.event.Level;
  *
  * <p>Replicas age only while the host runs, so neither a wrong date nor a long outage empties the trash. Each
  * <em>sweep</em> adds the elapsed time to their ages in memory, and an occasional {@link Trash#tidy} stores the ages.
+ *
+ * <p>The oldest replicas are deleted early while the free space is less than 16 MiB plus the largest snapshot. An
+ * ephemeral host has no trash.
  */
 final class HostTrash {
     /** A restart forgets at most this much of the replicas' age. */

@@ -1,6 +1,6 @@
 /**
  * Runs many Raft groups in one process, each as an ordinary member on shared threads, connections and disk. Start with
- * {@code HostRuntime}. The design is in {@code docs/internals/hosts.md}.
+ * {@code HostRuntime}. The design is in {@code docs/internals/fleets.md}.
  *
  * <ul>
  *   <li>A <em>replica</em> is a host's part of one group: its files, and a <em>member</em> while it runs. Its

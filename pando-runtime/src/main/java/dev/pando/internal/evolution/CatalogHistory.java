@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * and the random seed of each. A state machine that replays old entries must see the values that were in force at those
  * entries, not the latest ones. This class therefore keeps every change of these values since a snapshot, and of
  * the protocol level. Not thread-safe.
+ *
+ * <p>Configurations hold these values because they already have a history, a place in snapshots and rules for
+ * truncation, which a new entry kind would duplicate.
  */
 public final class CatalogHistory {
     /** The latest change of each state machine, by id. */

@@ -9,6 +9,9 @@ import java.util.Arrays;
  * The payloads of the entries for Pando's built-in state machine. A skip request is the index of the entry to skip. A
  * rejection entry, which needs protocol level 2, is an index of 0 followed by a message. The leader appends it in place
  * of a bad command, so that the command's sequence number is used and its session continues.
+ *
+ * <p>Dropping the command and renumbering the later ones would be unsafe: a delayed copy with its old number could make
+ * a command take effect twice.
  */
 public final class OperatorEntries {
     /** The name of the built-in state machine. */

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>A full log or a leadership transfer only delays the effects, so that their handlers need not run again.
+ *
+ * <p>A batch spans state machines, or a session that alternates between two would get one command into each batch.
  */
 final class EvaluationQueue {
     private static final int MAX_BATCH_COMMANDS = 1024;

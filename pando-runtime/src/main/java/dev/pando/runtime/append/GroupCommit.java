@@ -15,6 +15,8 @@ import java.util.function.LongSupplier;
  *
  * <p>Holding only delays callers that arrive independently or from far away. When a wait does not pay, the leader stops
  * holding, and tries again less and less often. It never holds the appends of a lone caller.
+ *
+ * <p>Only the leader can decide this. A client knows neither the sync time nor the callers of other clients.
  */
 final class GroupCommit {
     /** With a faster fsync, waiting for callers costs more than it saves. */

@@ -23,6 +23,8 @@ import java.util.TreeMap;
  * <p>This class decides for the {@link CatalogManager} which version to activate: the lowest that the members declare.
  * Learners and read replicas count, but witnesses do not. An unreachable member prevents every activation, because it
  * may return with other code. So does a member that fails the {@link ActivationCheck}. Runs on the node's event loop.
+ *
+ * <p>A quorum is not enough, because a member that cannot apply entries cannot serve its callers.
  */
 public final class MachineVersions {
     private final NodeContext node;

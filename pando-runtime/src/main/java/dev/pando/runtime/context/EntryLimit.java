@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * A member's limits on the size of a payload. Members may set different values for {@code maxEntryBytes}, so that the
  * option can change in a rolling restart. The option therefore limits only new calls, at the member that they use: a
  * member replicates, stores and serves an entry of any size. Thread-safe.
+ *
+ * <p>A replicated limit would need a protocol level, and could not rise while a member is down.
  */
 public final class EntryLimit {
     /** How long a client may retry, through other members, a payload that a stopped member had allowed. */

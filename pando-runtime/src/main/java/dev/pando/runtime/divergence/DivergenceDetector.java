@@ -31,6 +31,8 @@ import java.util.stream.Collectors;
  *
  * <p>The public methods run on the node's loop. Once a second they hand what has arrived to a round on the state
  * machine loop, which owns the checksums. That round hands back what to send and report.
+ *
+ * <p>Only a majority that differs in the same way halts a voter, or one nondeterministic result would cause an outage.
  */
 public final class DivergenceDetector {
     private static final long ROUND_NANOS = 1_000_000_000;

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * The options of a member or host, as plain values that have been validated. {@code RaftOptions} also starts members,
  * so the runtime reads this record instead. Each component is the result of the getter of the same name in
  * {@code RaftOptions}, which describes it.
+ *
+ * <p>To add an option, give it a field in {@code OptionValues}, a setter and a getter in {@code RaftOptions}, and a
+ * component here, which {@code OptionsConverter} fills.
  */
 public record NodeOptions(
         @Nullable Path dataDir,

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A member knows its own health, and learns that of its leader or followers from the {@link StatusPoller}. Health
  * holds only up to an index, the <em>checked index</em>, because a member may yet fail on an entry that it has not
  * reached. Runs on the node's event loop, except where a method says otherwise.
+ *
+ * <p>A diverged member serves no snapshot, backup or checksum, because two wrong copies would outvote the right one.
  */
 public final class ClusterHealth {
     private static final Readiness FULL = new Readiness(Readiness.State.DISK_UNWRITABLE, Failures.DISK_FULL);

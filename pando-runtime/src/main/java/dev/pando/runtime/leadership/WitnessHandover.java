@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A voter that reaches the witness may still be unable to win an election. The witness is then elected again, so it
  * backs off between attempts, across terms, until a full voter has led. Runs on the node's event loop.
+ *
+ * <p>A leading witness removes no unresponsive full voter, because the cluster needs whichever returns first.
  */
 public final class WitnessHandover {
     /** A failed transfer takes one election timeout. Membership changes can proceed during the second. */

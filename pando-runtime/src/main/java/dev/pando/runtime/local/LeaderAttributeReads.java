@@ -12,6 +12,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Reads the leader's attributes from its status, and retries until a leader responds. Callers that arrive while a request
  * is in flight share the next one, so that none receives a value from before its call. Runs on the node's event loop.
+ *
+ * <p>Attributes are not replicated, because such a value would be outdated from a restart until the next commit.
  */
 final class LeaderAttributeReads {
     private final NodeContext node;

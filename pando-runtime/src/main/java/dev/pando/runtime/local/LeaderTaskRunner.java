@@ -15,6 +15,8 @@ import org.slf4j.event.Level;
 /**
  * Gives one task of {@link Member#whileLeader} a {@link TaskRun} for each leadership. A run starts only when the previous
  * one has ended. Thread-safe.
+ *
+ * <p>A task that outlasts its interrupt does not move the leadership, because it may only be slow.
  */
 final class LeaderTaskRunner {
     private static final long START_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);

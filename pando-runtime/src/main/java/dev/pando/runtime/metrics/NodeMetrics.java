@@ -16,6 +16,9 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * A node's counters and latency histograms. Only one thread updates each (the writer loop for write latencies,
  * otherwise the node's loop), so an update is a plain addition. Any thread reads.
+ *
+ * <p>Pando computes percentiles itself, because a registry's timers would be called for every entry. Metrics travel by
+ * name, so a new one needs no protocol level.
  */
 public final class NodeMetrics {
     private final EventLoop node;

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Runs on the node's loop, except where a method says otherwise.
+ *
+ * <p>If half of the voters are downgraded just as the level rises, no leader may be electable until one is upgraded
+ * again.
  */
 public final class ProtocolLevelManager {
     private final NodeContext node;

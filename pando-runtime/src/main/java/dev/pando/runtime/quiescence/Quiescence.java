@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * count ticks faster than time passes. {@link Event.Woke} reports only ticks that have elapsed, and precedes the message
  * that caused the wake, so it never shortens a promise that this message asks for. A host's heartbeats can only lower
  * the count, which delays a vote. Leases are granted and reads are confirmed by Raft's own rounds alone.
+ *
+ * <p>A replica without a leader never quiesces, and its pre-votes wake the voters. If all voters that it knows were
+ * replaced, its host wakes the present ones. Outside a fleet, it catches up at the group's next request.
  */
 public final class Quiescence {
     /** Keeps the arithmetic on times from overflowing. A timer that fires early is set again. */

@@ -5,6 +5,9 @@ package dev.pando.runtime.read;
  * a ReadIndex round of heartbeats grants no vote for one election timeout on its own clock. Each round that a quorum
  * acknowledges therefore extends the lease by that time, measured from the start of the round. Clock rates may differ
  * by up to 10%. This class reads no clock: callers pass in the monotonic time. Runs on the node's event loop.
+ *
+ * <p>Heartbeats do not renew the lease, because a lease delays failover. From the start of a lease's round until a
+ * quorum confirms it, no request is marked lease-free, so that quorum withholds its votes whatever it suspects.
  */
 final class LeaderLease {
     private final int electionTicks;

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Repairs corrupt sealed log segments (files that are no longer appended to) with entries from other members while this
  * member runs. Readers of those segments wait. Segments are repaired round-robin: each round examines one segment and
  * requests its missing entries. This bounds the data read and buffered at once, and keeps one segment from blocking the
- * rest. Runs on the node's event loop; disk I/O runs on the reader loop. See {@code docs/internals/repair.md}.
+ * rest. Runs on the node's event loop; disk I/O runs on the reader loop.
  */
 final class OnlineSegmentRepair {
     /** The maximum number of attempts by the state machines to take a snapshot that covers the missing entries. */

@@ -14,6 +14,16 @@ import java.io.IOException;
 /**
  * Coordinates the repair of corruption in a running member's storage. A component that finds corruption reports it
  * here, waits for the repair, and retries. Reports may come from any thread and are processed on the node's event loop.
+ *
+ * <p>The member stops, and leaves the repair to its next start, in these cases:
+ *
+ * <ul>
+ *   <li>A local reader needs an entry that the peers lack for five rounds.
+ *   <li>A reader finds a segment header or the active segment corrupt.
+ *   <li>The log must be truncated directly after a corrupt entry, or the repair cannot be written.
+ *   <li>A reader needs the corrupt snapshot, and no peer's is usable. If other voters exist, the file is renamed to
+ *       {@code .damaged}. An operator may rename it back if {@code pando verify} finds it readable.
+ * </ul>
  */
 public final class RepairCoordinator implements CorruptionListener {
     private final NodeContext node;

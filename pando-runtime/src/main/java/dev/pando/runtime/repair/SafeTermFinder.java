@@ -25,7 +25,10 @@ import java.util.stream.Stream;
  * voter either, and that voter votes only once per term. So it is enough to learn the term of every server, including
  * those that may have become voters without the other voter's knowledge.
  *
- * <p>Runs on the repair's event loop. See {@code docs/internals/repair.md}.
+ * <p>Weaker conditions are unsafe: an unreachable candidate may be in a later term than the leader, a removed server
+ * may still be electable, and a process can pause for hours.
+ *
+ * <p>Runs on the repair's event loop.
  */
 final class SafeTermFinder {
     /** With at most this many voters, every quorum includes all of them. */

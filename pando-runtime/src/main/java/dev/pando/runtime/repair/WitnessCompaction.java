@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * full members have compared their results up to its index. During a <em>dispute</em>, in which a voter contradicts the
  * leader's results, the witness copies nothing unless it has run out of space. Runs on the node's event loop, except
  * for the methods of {@link PressureCompaction.Machines}.
+ *
+ * <p>The quorum may depend on the witness. It therefore copies without the comparison if a dispute has let its log use
+ * half of the available space, or if it needs entries that the leader has compacted. A copy is also unchecked while
+ * only one full member keeps up, so a full member that leads never directs a follower to a witness's snapshot.
  */
 public final class WitnessCompaction implements PressureCompaction.Machines {
     /** The back-off starts at one tick, and doubles this many times. Requests fail after that. */

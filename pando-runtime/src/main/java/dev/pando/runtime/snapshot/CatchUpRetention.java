@@ -14,6 +14,9 @@ import java.util.function.LongSupplier;
  * Decides when a leader postpones compaction for a member that is fetching a snapshot or the entries after it. Without
  * that, a transfer that outlasts two of the leader's snapshots would be outdated before it ends, every time. Runs on
  * the node's event loop.
+ *
+ * <p>The wait ends when the member's log reaches the leader's latest snapshot, when the member is removed or stays
+ * unresponsive, when the leader's disk is nearly full, or when its log exceeds {@code RaftOptions.catchUpLogBytes}.
  */
 final class CatchUpRetention {
     /** The log kept for an absent member is released by the next snapshot, or after this many election timeouts. */

@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one run of a handler or a migration has done. {@code docs/internals/transactions.md} has the encoding.
+ * What one run of a handler or a migration has done. {@code docs/reference/storage-format.md} has the encoding.
  *
  * @param name the command's declared name, or one of the names here
  * @param key the request key that the effect uses up

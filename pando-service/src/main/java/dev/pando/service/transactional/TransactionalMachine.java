@@ -54,6 +54,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state machine of a transactional service. As the leader, it evaluates migrations, deadlines and commands. On
  * every member it applies their effects, which runs no handler. Runs on the state machine thread.
+ *
+ * <p>A member whose services are all transactional and on SQLite returns results before SQLite's own commit, because
+ * the log has made them durable. The JDBC driver cannot, because application threads read its database directly.
  */
 public final class TransactionalMachine<W, V> extends QueryableService<V>
         implements Evaluator<ServiceOutcome>,

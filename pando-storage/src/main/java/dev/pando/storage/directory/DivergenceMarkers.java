@@ -19,6 +19,9 @@ import java.util.regex.Pattern;
  * whole record, so that it needs no data block and a crash cannot tear it.
  *
  * <p>The caller must hold the directory's lock to change markers.
+ *
+ * <p>If no marker can be created, the member overwrites its identity in place, and retries every second. A full
+ * copy-on-write file system may reject even that, and the divergence is then unrecorded until a retry succeeds.
  */
 final class DivergenceMarkers {
     /** Captures the member's id, the state machine's id, and the index up to which snapshots are wrong. */

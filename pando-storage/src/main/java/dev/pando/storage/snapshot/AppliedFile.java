@@ -23,6 +23,9 @@ import java.util.TreeMap;
  *
  * <p>Most writes are not fsynced, because a host writes one file for each of its groups when it closes. One thread at a
  * time uses the file. {@code docs/reference/storage-format.md} describes its lines.
+ *
+ * <p>A failed write or fsync stops the member, unless the disk is full. If a full disk prevents the removal of a
+ * ceiling, the member deletes the file instead.
  */
 public final class AppliedFile {
     private static final String TITLE = "pando-applied ";

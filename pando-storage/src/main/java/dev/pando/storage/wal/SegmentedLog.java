@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first failed write or fsync makes the store permanently unusable, because the state of the disk is then
  * unknown. Later calls throw with the original cause. {@link LogStore} states the threading rules.
+ *
+ * <p>A truncation is a frame in the log, and shares one fsync with the replacement entries. Shrinking a file would need
+ * ordered fsyncs, and old data could reappear after a crash.
  */
 public final class SegmentedLog implements LogStore {
     /** The newest segment format. */

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * Runs the SQL of one {@link TrackedTransaction}. Until its first write, it reads a snapshot, unless it must see
  * pending commits. From then on, it works on a {@link Draft}, which its commit sends to the leader. One thread uses it
  * at a time.
+ *
+ * <p>A write in auto-commit mode is drafted here too. As a command on the leader, it would need the connection's
+ * settings and a second way to return rows and errors.
  */
 final class SqlTransaction implements Draft.Owner {
     /** A commit is tried this often however short {@code busy_timeout} is, which is meant to limit waits. */

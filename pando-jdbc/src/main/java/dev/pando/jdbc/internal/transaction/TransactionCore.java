@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Moves the transactions of one member through their {@linkplain TrackedTransaction.State states}. Its user sets the
  * time with {@link #advanceClock}, passes an event, and then processes the {@link #ready} work. Not thread-safe.
+ *
+ * <p>A transaction's turn ends as soon as its commit is sent. The next one builds on the pending commits, so that they
+ * share a batch. Waiting for them at each read after a write would give each such transaction a batch of its own.
  */
 public final class TransactionCore {
     /** How long the member keeps the lock without a transaction. If it dies later, no other member has to wait. */

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * ({@link HostMonitor}), and chooses the metadata group's voters ({@link MetadataVoters}).
  *
  * <p>A controller passes nothing on to the next. The next one reads the goals from the metadata, and plans again.
+ *
+ * <p>A group has only one task at a time, and only one operation at a time moves replicas.
  */
 public final class Controller {
     private final Mandate mandate;

@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The ledger is part of the {@link Metadata} from protocol level 4. Only {@link MetadataMachine} changes the
  * collections. The {@linkplain dev.pando.host.fleet.metadata package comment} defines the terms.
  *
+ * <p>If a cluster that the fleet created is neither listed nor has a tombstone, the metadata is older than its group,
+ * and the fleet imports it. That holds only while the tombstones are complete. Once they have reached their limit, or
+ * with earlier deletions, the host infers a deletion and moves the replica to its trash.
+ *
  * @param tombstones the most recently deleted or abandoned clusters, oldest first
  * @param hasEarlierDeletions whether the fleet deleted clusters before it had a ledger
  * @param successions for each cluster that was recovered or adopted, which clusters it replaces

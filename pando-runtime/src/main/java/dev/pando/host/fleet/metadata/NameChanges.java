@@ -10,10 +10,20 @@ import java.util.Set;
  * same name. The <em>owner</em> serves clients. An <em>orphan</em> keeps its data, but is stopped. If the records do
  * not decide, the name gets several owners: a <em>conflict</em>, in which none serves until an operator chooses.
  *
- * <p>Runs in {@link MetadataMachine}. "Claims" in docs/internals/disasters.md has the rules as a table.
+ * <p>Runs in {@link MetadataMachine}.
  *
  * <p>A {@link Command.Claim} is a host's request to record a cluster. It may name an owner to <em>depose</em>: one from
  * which the cluster was recovered, and which has lost its quorum.
+ *
+ * <p>The first matching rule decides what a claiming cluster becomes:
+ *
+ * <ul>
+ *   <li>An orphan, if the host or the metadata knows that the cluster has lost the name.
+ *   <li>The owner, if the claim deposes the former one.
+ *   <li>An owner, if clients may have used the cluster. If the name has an owner already, that is a conflict.
+ *   <li>An orphan, if the name has another cluster or the cluster's predecessor was deleted.
+ *   <li>Otherwise the owner.
+ * </ul>
  *
  * @param ledger holds each cluster's {@link Succession}: which clusters it replaces, and whether it has served
  * @param groups changes the records of the clusters in the state

@@ -40,7 +40,8 @@
  *       that metadata.
  * </ul>
  *
- * <p>See docs/internals/fleet.md and docs/internals/disasters.md.
+ * <p>The metadata does not track which hosts are up, their free space, or changes of leader, so an idle fleet writes
+ * nothing. See docs/internals/fleets.md.
  */
 @NullMarked
 package dev.pando.host.fleet.metadata;

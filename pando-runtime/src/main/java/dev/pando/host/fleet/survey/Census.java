@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * host by its advertised address, and remembers the <em>route</em>: the address at which it responded.
  *
  * <p>Clients, hosts and the controller take a census, each on its own event loop.
+ *
+ * <p>A host that denies the caller is evidently running, so the caller neither removes that host nor forms or rebuilds
+ * a fleet without it.
  */
 public final class Census {
     private final Hosts hosts;

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Turns affect only availability, so overlapping ones are safe. Runs on the node's event loop, except where a method
  * says otherwise.
+ *
+ * <p>Different thresholds would not keep the snapshots apart, because their duration is unknown. The leader stays the
+ * leader in its own turn, because an election would interrupt all clients.
  */
 public final class SnapshotTurns {
     /** A turn ends after this time, so that a snapshot that hangs does not hold up the other members. */

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first leader at protocol level 7 records its settings. Only a leader with a higher revision replaces them. The
  * state machine thread applies the record, and any thread may read it.
+ *
+ * <p>A member with other settings does not adopt the record, because an import that forgot a setting would then
+ * silently override the members that have it right.
  */
 public final class RecordedDates {
     /** The name of the stored record. It must sort before the records that hold the expiries of request keys. */

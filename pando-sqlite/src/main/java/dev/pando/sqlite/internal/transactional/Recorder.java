@@ -30,6 +30,9 @@ import org.sqlite.SQLiteException;
  * Runs the statements of one handler or JDBC transaction, and records its writes. Between calls, the database always
  * equals the state before them plus the recorded writes: a write that fails or is rolled back is removed from both the
  * database and the recording. Runs on the thread that uses the {@link RecordedDatabase}.
+ *
+ * <p>A write's checksum ignores the order of its changes, because a new query plan alone must not stop an upgrade. An
+ * application's function is recorded unless it is declared deterministic, or one random result would halt every member.
  */
 final class Recorder extends QueryBackend {
     /** The errors after which SQLite undoes a statement itself, unless the conflict resolution is {@code FAIL}. */

@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * Determines a log's contents at start-up. Follows the segment headers from the newest to the oldest, then reads each
  * sealed segment's index file and scans the whole newest segment. Changes nothing on disk. Runs on the thread that
  * opens the log.
+ *
+ * <p>The snapshot is the newest one with a valid header and end marker. If the log lacks its last entry, the log
+ * restarts after it, unless the log had committed a different entry there.
  */
 public final class LogRecovery {
     private static final int CONFIGURATION_WINDOW_BYTES = 4096;

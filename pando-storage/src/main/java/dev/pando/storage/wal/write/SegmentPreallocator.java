@@ -22,6 +22,9 @@ import org.slf4j.LoggerFactory;
  * possible, otherwise on demand. Filling the space before entries are accepted into it detects a full disk while no
  * data is at risk. While the disk has plenty of space, spares are sparse files of the same length instead if each fsync
  * writes many bytes ({@link LargeWriteDetector}), or if the log is one of many. Thread-safe.
+ *
+ * <p>Java has no {@code fallocate}, so filling writes every byte twice. If another process takes the space of a sparse
+ * segment, the member stops without losing acknowledged data.
  */
 public final class SegmentPreallocator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentPreallocator.class);

@@ -19,6 +19,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides which files of a folder are migrations, and in which order they run, by the conventions of schema tools. Runs
  * on the thread that declares the migrations.
+ *
+ * <p>A file's version is its position, because versions are ints while files have numbers such as 1.1 or timestamps.
  */
 public final class MigrationFolder {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationFolder.class);
