@@ -205,7 +205,7 @@ final class ApplicationCallsTest {
                 .toList();
 
         assertThat(TABLE).map(Row::method).containsAll(hooks);
-        String guide = Files.readString(Path.of("../docs/guide/application-code.md"));
+        String guide = Files.readString(Path.of("../docs/reference/state-machines.md"));
         for (String hook : hooks) {
             String methodName = hook.substring(hook.indexOf('.') + 1);
             assertThat(guide).contains(methodName + "`");

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a state machine's type declares about its results: the kind of its codec, and its version. These alone decide
- * how members compare the results ({@code docs/reference/divergence.md}). Immutable.
+ * how members compare the results ({@code docs/reference/state-machines.md}). Immutable.
  */
 public final class ResultFormat<R> {
     /**
