@@ -14,6 +14,10 @@ import dev.pando.internal.call.QueryCancellation;
  * }
  * }</pre>
  *
+ * <p>A caller has gone once it times out, is interrupted, disconnects, or cancels the future of {@code readAsync} (not
+ * one derived from it). A read that has not started by then never runs. Some drivers, such as SQLite's, cancel
+ * everything on the statement's connection, so give each concurrent read its own connection.
+ *
  * @see StateMachine#mayInterruptQueries
  * @apiNote Application API.
  */

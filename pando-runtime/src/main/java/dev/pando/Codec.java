@@ -65,6 +65,15 @@ public interface Codec<T> {
      *
      * <p>If a release changes this method, or an encoding other than JSON, raise the state machine's version.
      *
+     * <p>In JSON, a field that both members have must have the same type and value, and an array the same length.
+     * Pando's JSON codecs also compare the keys of a {@code Map}, but treat those of a JSON tree as fields. Any other
+     * codec must write a {@code float} as a {@code double}, unless all members run the same JDK. Where results have
+     * different fields, members compare only the first 120 or so that they have seen; a number counts as two or three.
+     *
+     * <p>While members use different kinds of codec, such as longs and strings, they compare only rejections. But if a
+     * result of {@link #strings} or a JSON codec changes its form, as from text to an object, that counts unless the
+     * version differs.
+     *
      * @param encoded what {@link #encode} returned for the result; must not be modified
      */
     default long resultChecksum(byte[] encoded) {

@@ -14,6 +14,9 @@ import java.util.concurrent.Callable;
  * <p>Each instance starts from the files of a checkpoint, and receives the commands after it. The state machine
  * therefore stores no applied index, and needs neither fsync nor a write-ahead log.
  *
+ * <p>After a full disk, the member continues by itself only if the store keeps the system's {@code IOException}, or
+ * SQLite's checked exception, among the causes of what it throws. Pando recognizes the English message.
+ *
  * @param <C> the type of commands and queries
  * @param <R> the type of their results
  * @apiNote Application API.
@@ -29,6 +32,9 @@ public interface FileStateMachine<C, R> extends StateMachine<C, R> {
      * links to live files, which the state machine may delete but must never change. Pando links them instead of
      * copying them, and reads each only once. All other files must be copies. Symbolic links are not allowed.
      *
+     * <p>If an immutable file changes, the next checkpoint fails. Unless data was only appended, the previous
+     * checkpoint is then corrupt too, and must be repaired from another member.
+     *
      * @param empty an empty directory for the copy, on the file system of {@link MachineContext#directory}. It may be
      *     deleted and created again
      */
@@ -39,6 +45,19 @@ public interface FileStateMachine<C, R> extends StateMachine<C, R> {
      * method once after the factory has run on an empty directory. If the result is true, other members may lack
      * that data, so all members continue from one member's checkpoint. Data that the factory creates alike on every
      * member, such as a schema, does not count.
+     *
+     * <p>Such data is called <i>initial files</i>, and has these rules:
+     *
+     * <ul>
+     *   <li>A new cluster starts from the initial files of its first member. If that member had none, a factory that
+     *       writes some later halts the state machine.
+     *   <li>If the state machine is added later, followers copy the leader's checkpoint, and calls wait until every
+     *       member has it. A follower halts if only one of it and its leader has initial files. Correct the factory, or
+     *       remove that member.
+     *   <li>A member serves no reads, not even local ones, until it has a checkpoint or has compared its files with the
+     *       leader's.
+     *   <li>A restore fails if the backup has no checkpoint.
+     * </ul>
      *
      * @return empty (the default) to declare nothing. The store's files then cause no halt, and the factory must create
      *     the same content on every member

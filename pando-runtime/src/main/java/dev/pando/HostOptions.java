@@ -78,6 +78,8 @@ public final class HostOptions {
      * Runs the state machines and queries of some groups on pools of their own, so that they can block without
      * delaying the other groups. Default: none.
      *
+     * <p>If the predicate throws, or the function that supplies a group's options does, that group does not start.
+     *
      * @param groups selects the groups by name
      * @param count the size of the pool for their state machines, 1 to 1,024
      */

@@ -67,6 +67,7 @@ final class ExistingFiles {
         }
         if (!files.contains(CheckpointVerifier.MARKER)) {
             // RocksDB would ignore an incomplete last record, and delete the tables that the lost records name.
+            // The remedy is a new copy, after a start and stop of the database's program if that has crashed.
             FileChecksums.verifyManifest(directory.resolve(manifest));
         }
     }

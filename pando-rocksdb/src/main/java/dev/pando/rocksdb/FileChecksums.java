@@ -17,6 +17,8 @@ import org.rocksdb.Status;
 /**
  * Verifies a file with the checksums that RocksDB wrote into it. RocksDB's Java API can do that only for tables, so this
  * class reads the framing of blob files ({@code db/blob/blob_log_format.h}) and manifests ({@code db/log_format.h}).
+ *
+ * <p>Five bytes in the header of a blob file have no checksum. Only a read or a compaction finds corruption there.
  */
 final class FileChecksums {
     private static final int LOG_BLOCK_BYTES = 32 << 10;

@@ -13,7 +13,15 @@ import org.rocksdb.RocksDBException;
 /**
  * {@link OpenDatabase} opens every directory as a plain RocksDB. An application may have written its database as
  * another kind, such as a {@code TtlDB}, and RocksDB then often returns other values without an error. These checks
- * reject each such kind by name. {@code docs/reference/stores.md} lists the kinds.
+ * reject each such kind by name.
+ *
+ * <p>Accepted are plain databases and their checkpoints, transaction databases without prepared transactions, and
+ * integrated BlobDB, with block-based tables that use Snappy, zlib, bzip2, LZ4, Zstandard or no compression. A
+ * compaction filter, FIFO compaction or the {@code ttl} option is accepted too, but no key expires afterwards.
+ *
+ * <p>The files do not reveal a truncated write-ahead log, a manifest that ends between two records, or a {@code TtlDB}
+ * that was since opened twice as a plain database. Nor do they reveal wide columns beside blob files, or in tables that
+ * also hold overwritten values or deleted ranges.
  */
 final class ForeignDatabase {
     private static final String WAL_FILE = "\\d+\\.log";

@@ -29,6 +29,16 @@ import org.rocksdb.Options;
  * <p>Keep all state in the database. Fields are not part of a checkpoint, are not rolled back with a rejected command,
  * and are not safe to use in queries.
  *
+ * <p>A <i>column family</i> is a separate set of keys. Declare it in the constructor, and use it through
+ * {@link RocksReader#family}. A family that is no longer declared keeps its keys. To delete it, stop submitting the
+ * commands that use it, deploy a release without it (stopping each member gracefully, so that none replays those
+ * commands), and then submit a command that calls {@link RocksBatch#dropFamily}.
+ *
+ * <p>A command uses bounded memory, however much it writes. But a rejection after a large change is slow, because the
+ * old values are written back, so validate first. If RocksDB cannot read or write, the state machine halts on that
+ * member, even if the command catches the exception. Unless the disk was only full, fix the cause and restart the
+ * member.
+ *
  * @param <C> the type of commands
  * @param <R> the type of their results
  * @param <Q> the type of queries
@@ -56,6 +66,11 @@ public abstract class RocksStateMachine<C, R, Q, A>
 
     /**
      * Like the other constructor, with tuned options.
+     *
+     * <p>The defaults are LZ4 compression, Bloom filters and 1,024 open files. Members may use different options. Never
+     * lower {@code setNumLevels}, or an earlier checkpoint may not open; raise it to import a database with more than
+     * seven levels. Pando overrides the options for flushes, creation and recovery, in-place updates, unordered writes
+     * and two-phase commit.
      *
      * @param tuning adjusts the options of each column family, given its name. Those of {@code "default"} also configure
      *     the database, and their write buffer size limits the memtables of all families together. Do not keep the

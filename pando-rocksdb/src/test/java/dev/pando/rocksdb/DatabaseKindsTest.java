@@ -52,7 +52,7 @@ import org.rocksdb.TxnDBWritePolicy;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/** Checks the kinds in {@code docs/reference/stores.md}: each kind is read exactly, or rejected by name. */
+/** Checks the kinds of {@link ForeignDatabase}: each kind is read exactly, or rejected by name. */
 @Tag("slow")
 final class DatabaseKindsTest {
     @TempDir

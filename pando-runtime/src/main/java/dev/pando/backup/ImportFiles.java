@@ -29,6 +29,8 @@ import java.util.TreeMap;
  * Handles the files of one database import, which turns an application's existing databases into a Pando backup. The
  * import works on copies, in a temporary directory beside the backup, so the originals do not change. Closing deletes
  * that directory. Not thread-safe.
+ *
+ * <p>A killed import leaves that directory, {@code pando-import-*}, which the operator can delete.
  */
 public final class ImportFiles implements AutoCloseable {
     private final Path backup;

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Two signs show that a database is open: this process has one of its files locked or open for writing, which Linux
  * reports in {@code /proc}, or any process holds an exclusive lock on one of them.
+ *
+ * <p>The check misses an idle SQLite and a lock from {@code flock}. On macOS, it releases any lock that this process
+ * holds on the database.
  */
 final class OpenDatabaseCheck {
     /** The bits of a descriptor's flags that allow writes: {@code O_WRONLY} and {@code O_RDWR}. */

@@ -48,6 +48,32 @@ import org.jspecify.annotations.Nullable;
  * <p>Each handler receives a {@link Connection} in a transaction that Pando begins and ends. The connection and its
  * statements are closed when the handler returns. {@code docs/guide/sqlite.md} has the rules for its SQL.
  *
+ * <p>With {@link Service#onStore}, every member runs the SQL, so these rules add to those in
+ * {@code docs/guide/state-machines.md}:
+ *
+ * <ul>
+ *   <li>An error in the data, such as a violated constraint or malformed JSON, rejects the command. In a string with
+ *       several statements, malformed JSON halts the service instead, so run one statement per call or use a batch.
+ *       Deferred constraints are checked when the handler returns.
+ *   <li>The command fails after {@code ON CONFLICT ROLLBACK}, {@code RAISE(ROLLBACK)} or a failed rollback, even if the
+ *       handler catches the error. A full disk or an I/O error halts the service even then, and so does a full-text
+ *       index that is out of step with its table. After an I/O error, fix the disk and restart the member.
+ *   <li>{@code commit()} protects the work so far from a later {@code rollback()} or {@code abort()}, but not from the
+ *       command's failure. The end of JDBI's {@code inTransaction} is no commit. When the handler returns, all work
+ *       that was not rolled back is committed. The function for the next deadline must not commit or roll back.
+ *   <li>{@code last_insert_rowid()} and {@code changes()} see only the current command. {@code random()} is
+ *       predictable, so do not use it for secrets.
+ *   <li>A migration runs with foreign keys off, and they are checked afterwards. Its {@code BEGIN}, {@code COMMIT} and
+ *       {@code PRAGMA foreign_keys} have no effect, and {@code PRAGMA legacy_alter_table} lasts until its end.
+ *   <li>An edit of a deployed migration may change only comments, white space and case, outside string literals. In a
+ *       Java migration, an edited parameter goes unnoticed, but other SQL from a new library counts as an edit. Stop
+ *       the members gracefully then, so that none replays the migration.
+ *   <li>An imported database has version 0, so pass the output of {@code sqlite3 old.db '.schema --nosys'} to {@link
+ *       #schema}. Commands must supply any value whose default is the current time.
+ *   <li>The file never shrinks. To shrink it, run {@code VACUUM} on a backup's database, and import that with the
+ *       backup's replicated time.
+ * </ul>
+ *
  * @apiNote Application API.
  */
 public final class Sqlite

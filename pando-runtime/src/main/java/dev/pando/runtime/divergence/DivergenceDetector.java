@@ -194,6 +194,9 @@ public final class DivergenceDetector {
      * A restarted member may run a faulty release, which would spread if a rollout continued. Such a member is
      * therefore <em>replaying</em> until another voter has confirmed the results that it has replayed, or none could in
      * time. If they differ, it stays so until the alarm is settled. Called by any thread.
+     *
+     * <p>If the voters cannot compare the results, the member waits for at most 2 s and one election timeout. A replay
+     * ends at a halt, so the commands behind the halt are compared only after the member is ready.
      */
     public boolean isReplaying() {
         return isReplaying;

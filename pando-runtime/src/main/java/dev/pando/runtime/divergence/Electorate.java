@@ -11,6 +11,9 @@ import java.util.function.Predicate;
  * weighs less than results that no restart has touched, or that a voter has confirmed. Created on the node's loop, and
  * not changed afterwards.
  *
+ * <p>A starting read replica or a joining member needs no majority against it. It is outvoted if one voter contradicts
+ * its replay, and none confirms it.
+ *
  * @param confirmed the full voters that are known not to be replaying, including this member if it is not replaying
  * @param inDispute the members whose results differ from another's, while no majority has decided between the two
  */

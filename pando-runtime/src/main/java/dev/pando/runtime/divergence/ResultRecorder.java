@@ -17,6 +17,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A recorder outlives each <em>instance</em>, the state machine object that is rebuilt from a snapshot. A failure of
  * its file only loses evidence, so the member continues. Runs on the state machine loop.
+ *
+ * <p>No record covers the following commands, which only running voters compare:
+ *
+ * <ul>
+ *   <li>Those whose checksums a power failure has lost, or that were applied while the disk was full.
+ *   <li>Those between a skip, or a copy of a snapshot during a halt, and the member's next own snapshot.
+ *   <li>Those that a recovery replays, or a backup that could not take a snapshot first.
+ *   <li>Those that only one member had applied before a crash, if the others restart without it. That member halts when
+ *       it returns with other results.
+ *   <li>Up to the first quarter of those that a member has missed. The others keep fewer checksums of older commands,
+ *       and only of their current and previous run.
+ * </ul>
  */
 public final class ResultRecorder {
     /** With more members in the process, open files would use up a host's descriptors, whose eviction needs an fsync. */

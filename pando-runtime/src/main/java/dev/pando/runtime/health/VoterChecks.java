@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An old report of good health proves little. A new voter must therefore first report that it has applied everything
  * that was committed at the {@link Start} of its promotion. Runs on the node's event loop.
+ *
+ * <p>A join or move of an unhealthy member fails with the cause, and the voter that it would replace stays. It waits
+ * until its timeout instead if the member is stuck, its disk is full, or the leader is halted too.
  */
 public final class VoterChecks {
     private final NodeContext node;

@@ -30,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The monitor takes a sample on each tick, on the node's event loop. To see whether the state machine loop still
  * runs tasks, it queues a small one there, the <em>probe</em>.
+ *
+ * <p>A voter stays slow for 30 s, or twelve election timeouts if that is longer. Meanwhile it does not take over from a
+ * stuck leader, and its priority is ignored. During a long call of {@code restore} or the factory, the member's
+ * readiness stays {@code RESTORING}.
  */
 public final class StuckMonitor implements MachineHealth.Stuck {
     private static final long SECOND_NANOS = 1_000_000_000;

@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A request whose target is an earlier request <em>withdraws</em> that one. This is the way out if the earlier one
  * was late on all members. Runs on the state machine loop.
+ *
+ * <p>Until a member with corrected code reaches the request, its local reads can show the target's effect.
  */
 public final class SkipApplier {
     private final MemberLogger log;

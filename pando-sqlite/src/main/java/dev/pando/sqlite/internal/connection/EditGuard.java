@@ -20,6 +20,11 @@ import java.util.function.Supplier;
  *
  * <p>A program such as {@code cp} bypasses SQLite. The store writes to the file only in a <i>move</i> (a WAL
  * checkpoint), so this class compares the file with its {@link FileStamp} after the last move.
+ *
+ * <p>A query may see such a write until the next check, but no commit, checkpoint or export uses it. The check misses a
+ * write that restores the modification time, happens during a move, or changes pages inside the {@code -wal} file.
+ * Truncating the mapped {@code -shm} file can crash the process. A file that was edited while the member was stopped is
+ * ignored at the next start.
  */
 final class EditGuard {
     /** Schedules the next check on the JDK's shared timer thread, so that an idle store also notices an edit. */

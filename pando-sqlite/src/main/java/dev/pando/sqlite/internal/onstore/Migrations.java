@@ -22,6 +22,9 @@ import java.util.random.RandomGenerator;
  * Runs the migrations of an {@code onStore} service, and records them in the table {@code pando_migrations}. That table
  * also has a row for a version that became active without a migration, so that none can be added to it later. Runs on
  * the state machine thread.
+ *
+ * <p>Below protocol level 5, only a checkpoint rejects an edited migration. On reaching that level, the cluster records
+ * the migrations that are then installed, so run {@code pando compact} on each member before that upgrade.
  */
 public final class Migrations {
     private static final int NO_SCHEMA = -1;
