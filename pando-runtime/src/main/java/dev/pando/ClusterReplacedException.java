@@ -8,6 +8,9 @@ package dev.pando;
  *
  * <p>A group's client reports {@link UnknownGroupException} instead.
  *
+ * <p>A listener returns its buffered entries first. A candidacy loses its lead, and reports this exception as its
+ * trouble.
+ *
  * @apiNote Application API.
  */
 public final class ClusterReplacedException extends NotDoneException {

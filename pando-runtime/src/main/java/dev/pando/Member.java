@@ -289,6 +289,9 @@ public interface Member extends AutoCloseable {
      * On a raw log, the member does not wait for listeners: wait until yours has applied {@link Leadership#index}.
      *
      * <p>Like {@link #isLeader}, the value may be stale, so use a lock or election recipe for exclusive work.
+     *
+     * <p>On a host, the value does not change while the group is quiescent. It becomes empty when the host restarts its
+     * replica. The new replica is another member, so subscribe from {@link Host#onMember}.
      */
     Subscription onLeadership(Consumer<Optional<Leadership>> consumer);
 
@@ -313,6 +316,9 @@ public interface Member extends AutoCloseable {
      *
      * <p>A host that stops or restarts its replica interrupts the task, but does not wait for it. On a host, register
      * the task from {@link Host#onMember}.
+     *
+     * <p>On a raw log, the task must wait for the application's listener itself, and a projection is current only for a
+     * linearizable read. The simulator has no threads, and runs no tasks.
      *
      * @param name names the task's thread and its messages
      * @return a handle that stops the task permanently. Closing it, or this member, waits up to 10 s for the task to end.

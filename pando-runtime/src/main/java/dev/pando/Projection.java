@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
  * all queries run one at a time, so the state needs no locks. They may block, which delays only this projection. All
  * methods are thread-safe.
  *
+ * <p>The state's methods may append, and may close the projection or the member. If they call {@link #read} or {@link
+ * #compact}, the call throws {@link IllegalStateException}. A failed automatic compaction is reported as an ongoing
+ * failure, and retried after 30 s. If the snapshot is corrupt, the projection waits for its repair.
+ *
  * @param <S> the application's state
  * @apiNote Application API.
  */

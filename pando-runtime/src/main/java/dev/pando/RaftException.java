@@ -4,6 +4,9 @@ package dev.pando;
  * The base class of the exceptions that report a failed Pando operation. Each subclass documents the cause and the
  * remedy, and {@link #mayHaveTakenEffect()} tells whether the operation may have taken effect despite the failure.
  *
+ * <p>Misuse of the API throws {@link IllegalArgumentException}, {@link IllegalStateException} or {@link
+ * NullPointerException} instead.
+ *
  * @apiNote Application API.
  */
 public abstract sealed class RaftException extends RuntimeException

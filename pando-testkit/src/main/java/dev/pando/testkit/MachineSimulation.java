@@ -48,6 +48,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The handlers of a transactional service need not be deterministic, and may throw. Only the simulated leader runs
  * them, and the replay applies their changes. Its migrations must succeed, and its queries must agree after a restore.
  *
+ * <p>A generator sees no results, so take ids from a counter that it can guess. SQL's clock starts at 2025-01-01, and
+ * differs between members by up to two seconds, but {@code Instant.now()} is the real date. Everything runs on one
+ * thread, so the simulation hangs if a command waits for a read or a checkpoint.
+ *
  * @param <C> the type of commands and queries
  * @param <R> the type of their results
  * @apiNote Application API.

@@ -20,7 +20,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The endpoints for a host's status, its list of groups and its health probes. None of them wakes an idle group. */
+/**
+ * The endpoints for a host's status, its list of groups and its health probes. None of them wakes an idle group.
+ *
+ * <p>The counts in {@code hosts} include only groups with a replica here, and {@code unreachable} only those that this
+ * host leads. An unused connection closes, so a healthy host may not be {@code connected}.
+ */
 record HostEndpoints(Host host, GroupApis groups) {
     private static final long DEFAULT_PAGE_GROUPS = 100;
     private static final long MAX_PAGE_GROUPS = 1_000;

@@ -25,6 +25,9 @@ import java.util.function.Function;
 /**
  * The endpoints for the keys of a sharded map, which any host serves. Sessions and watches belong to one group, so they
  * are available only under that group's path.
+ *
+ * <p>On a shard's routes, setting a key of another shard gives 400, but deleting it is allowed. A standalone host finds
+ * a shard only if it shares a group with one of that shard's hosts.
  */
 record ShardEndpoints(ServerResources resources, Map<String, ShardClients> shards) {
     private static final String GROUP_HEADER = "Pando-Group";

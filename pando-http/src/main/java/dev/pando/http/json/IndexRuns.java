@@ -6,7 +6,11 @@ import dev.pando.Appended;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The Raft log indexes and terms of a sequence of appends, stored as runs of consecutive indexes. Not thread-safe. */
+/**
+ * The Raft log indexes and terms of a sequence of appends, stored as runs of consecutive indexes. Not thread-safe.
+ *
+ * <p>With more than 10,000 runs, the response's {@code runs} is null.
+ */
 public final class IndexRuns {
     private static final int MAX_RUNS = 10_000;
 

@@ -4,7 +4,11 @@ import dev.pando.http.problem.Problem;
 import dev.pando.http.problem.ProblemException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Limits the total memory used by buffered request bodies. Thread-safe. */
+/**
+ * Limits the total memory used by buffered request bodies. Thread-safe.
+ *
+ * <p>A body without {@code Content-Length} counts at its maximum size while it is being read.
+ */
 public final class BodyBudget {
     private final long maxBytes;
     private final AtomicLong held = new AtomicLong();

@@ -7,7 +7,12 @@ import dev.pando.http.problem.ProblemException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** The fields of a JSON request body. Each accessor throws {@link ProblemException} for a missing or invalid value. */
+/**
+ * The fields of a JSON request body. Each accessor throws {@link ProblemException} for a missing or invalid value.
+ *
+ * <p>A JSON null is invalid, except that it means no limit for {@code quotaBytes}, and 0 for {@code waitMs} and a
+ * queue's {@code delayMs}.
+ */
 public record RequestFields(ObjectNode body) {
     /** A write whose arguments are the fields of its body. Like an endpoint, it must not block. */
     @FunctionalInterface

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Derives the flags with which {@code pando join} matches a member's cluster-wide options and its security. They name
  * TLS files, but never contain a password. Options with their default value are left out.
+ *
+ * <p>If flags cannot express the options, the status has null for {@code joinFlags}.
  */
 final class JoinFlags {
     private final List<String> arguments = new ArrayList<>();

@@ -18,6 +18,10 @@ import java.util.function.Function;
  * Finds a group by asking the hosts. It reports the group as unknown only after two rounds in a row: a moving group can
  * elude one, if its new host is asked before the move and its old host after. Runs on the event loop of the group's
  * client.
+ *
+ * <p>Any host of the group's fleet, or one that is connected to a host of the group, can lead to the group. If a
+ * standalone host is down, noticing a deletion may take about 15 s. If half of the group's hosts are down, the client
+ * waits until a new cluster has the group's name.
  */
 final class HostsLocator implements GroupLocator {
     private final String group;

@@ -13,6 +13,8 @@ import java.util.stream.Stream;
  * for {@linkplain dev.pando.Codec#isUrgent urgent} commands, one for the commands of a
  * {@linkplain dev.pando.Machine#withReserve handle with a reserve}, and one for commands that are both. Each client or
  * member has its own three, which draw on three budgets of the whole process. Thread-safe.
+ *
+ * <p>Each reserve of a client or member holds up to 1/64 of the heap, and at most 16 MiB.
  */
 public final class CommandReserves {
     /** The approximate memory of a pending command, in addition to its payload. */

@@ -12,6 +12,9 @@ import java.util.List;
  * The high half of a restored cluster's id has 28 random bits, a hash of the index in the backup's trailer, and a hash
  * of those two. {@link RestoredIds} has the low half. The ids of recovered clusters, of groups, and of clusters from
  * before 0.8 have no such record. The hashes are part of the storage format. Stateless.
+ *
+ * <p>A cluster without a record passes every check. The hash is short, so 1 in 4,096 other backups of the same source
+ * passes for the right one.
  */
 public final class ClusterOrigins {
     private static final long PEERS_MASK = 0xffff_ffffL;

@@ -6,6 +6,10 @@ import java.util.List;
 /**
  * An administrator's request to look at a service's data.
  *
+ * <p>The last part of a prefix may be incomplete, so {@code ann} also finds {@code anna}. SQLite's rows are in the
+ * order of their row ids, or else of the primary key. In the result, a long value is an object with {@code truncated}
+ * and {@code length}, and a blob has {@code base64} and {@code length}.
+ *
  * @param text a table's name for {@link Kind#ROWS}, or the statement for {@link Kind#SQL}
  * @param prefix the first parts of the keys to list, as text
  * @param after the position at which to continue, with its direction; empty for the first page

@@ -55,6 +55,9 @@ import org.jspecify.annotations.Nullable;
  * Derives the JSON Schema of declared types from the serializers of their mapper, for an OpenAPI 3.1 document. It
  * collects each class and enum as a named component. A class with the application's own serializer may be any JSON. Not
  * thread-safe.
+ *
+ * <p>A result may deviate from its schema: a double that is not finite is a string, a time beyond the year 9999 has no
+ * RFC 3339 form, and nothing checks that a required component is not null.
  */
 public final class JsonSchemas {
     public static final String REFERENCE = "#/components/schemas/";
