@@ -21,5 +21,6 @@ module dev.pando.transport {
             dev.pando.testkit;
     exports dev.pando.transport.tls to
             dev.pando,
-            dev.pando.http;
+            dev.pando.http,
+            dev.pando.jdbc;
 }

@@ -1,6 +1,7 @@
 package dev.pando.mutants;
 
 import static dev.pando.mutants.SourceModule.CLI;
+import static dev.pando.mutants.SourceModule.TRANSPORT;
 
 import java.util.List;
 
@@ -12,7 +13,7 @@ final class AccessToolMutants {
             Mutant.of(
                     "access-check-picks-one-of-several-holders",
                     "`pando access check` reports on the first certificate of a directory that has several.",
-                    CLI.edit("options/TlsDirectory", "certificates.size() == 1", "!certificates.isEmpty()")),
+                    TRANSPORT.edit("tls/TlsDirectory", "certificates.size() == 1", "!certificates.isEmpty()")),
             Mutant.of(
                     "access-check-skips-mistyped-deny-lines",
                     "`pando access check` does not warn of a denied name without a grant.",

@@ -1,10 +1,10 @@
 package dev.pando.cli.certs;
 
-import dev.pando.cli.options.CertificateHost;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
 import dev.pando.internal.Failures;
 import dev.pando.transport.TlsOptions;
+import dev.pando.transport.tls.CertificateHost;
 import dev.pando.transport.tls.PeerRoles;
 import java.io.IOException;
 import java.math.BigInteger;

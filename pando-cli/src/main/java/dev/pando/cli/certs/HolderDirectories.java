@@ -2,8 +2,8 @@ package dev.pando.cli.certs;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.pando.cli.options.TlsDirectory;
-import dev.pando.cli.options.TlsDirectory.Pair;
+import dev.pando.transport.tls.TlsDirectory;
+import dev.pando.transport.tls.TlsDirectory.Pair;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

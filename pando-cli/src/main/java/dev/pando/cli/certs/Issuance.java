@@ -1,9 +1,9 @@
 package dev.pando.cli.certs;
 
-import dev.pando.cli.options.CertificateHost;
-import dev.pando.cli.options.TlsDirectory;
-import dev.pando.cli.options.TlsDirectory.Pair;
 import dev.pando.cli.support.CommandException;
+import dev.pando.transport.tls.CertificateHost;
+import dev.pando.transport.tls.TlsDirectory;
+import dev.pando.transport.tls.TlsDirectory.Pair;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package dev.pando.cli.options;
 import dev.pando.RaftOptions;
 import dev.pando.cli.support.CommandException;
 import dev.pando.transport.Address;
+import dev.pando.transport.tls.CertificateHost;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

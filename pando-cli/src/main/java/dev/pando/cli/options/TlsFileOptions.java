@@ -6,6 +6,7 @@ import dev.pando.internal.Failures;
 import dev.pando.transport.KeyStoreFile;
 import dev.pando.transport.TlsOptions;
 import dev.pando.transport.tls.CredentialFiles;
+import dev.pando.transport.tls.TlsDirectory;
 import dev.pando.transport.tls.UnusableFileException;
 import java.io.IOException;
 import java.nio.file.Files;

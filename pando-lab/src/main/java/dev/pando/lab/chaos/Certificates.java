@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import dev.pando.cli.certs.Authority;
 import dev.pando.cli.certs.Validity;
-import dev.pando.cli.options.CertificateHost;
 import dev.pando.lab.process.LoopbackCertificates;
 import dev.pando.transport.TlsOptions;
+import dev.pando.transport.tls.CertificateHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

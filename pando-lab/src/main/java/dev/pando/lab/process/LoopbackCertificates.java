@@ -2,8 +2,8 @@ package dev.pando.lab.process;
 
 import dev.pando.cli.certs.Authority;
 import dev.pando.cli.certs.Validity;
-import dev.pando.cli.options.CertificateHost;
 import dev.pando.transport.TlsOptions;
+import dev.pando.transport.tls.CertificateHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -12,6 +12,8 @@ import dev.pando.runtime.bootstrap.InitialFile;
 import dev.pando.runtime.bootstrap.NoNetwork;
 import dev.pando.runtime.bootstrap.PeerLauncher;
 import dev.pando.storage.directory.DataDirectory;
+import dev.pando.transport.Address;
+import dev.pando.transport.tls.TlsDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -49,10 +51,11 @@ final class MemberOptions {
                     "allow-no-policy",
                     (options, name, value) -> isOn(name, value) ? options.allowNoPolicy() : options));
 
-    private static final List<String> TLS = List.of("tls-cert", "tls-key", "tls-ca");
+    private static final String TLS_DIR = "tls-dir";
+    private static final List<String> TLS_FILES = List.of("tls-cert", "tls-key", "tls-ca");
 
     static final List<String> NAMES = Stream.of(
-                    SETTERS.keySet(), TLS, List.of("listen", "join", "found", "import", "restore", "lease"))
+                    SETTERS.keySet(), TLS_FILES, List.of(TLS_DIR, "listen", "join", "found", "import", "restore", "lease"))
             .flatMap(Collection::stream)
             .toList();
 
@@ -89,17 +92,54 @@ final class MemberOptions {
                 throw invalid(option.getKey(), e);
             }
         }
-        List<Path> files = TLS.stream()
+        return withTls(options);
+    }
+
+    private RaftOptions withTls(RaftOptions options) {
+        List<Path> files = TLS_FILES.stream()
                 .filter(values::containsKey)
                 .map(name -> Path.of(values.get(name)))
                 .toList();
+        String directory = values.get(TLS_DIR);
+        if (directory != null && !files.isEmpty()) {
+            throw new IllegalArgumentException("The option tls-dir replaces " + TLS_FILES + ". Remove those.");
+        }
+        if (directory != null) {
+            return withTlsDirectory(options, new TlsDirectory(Path.of(directory)));
+        }
         if (files.isEmpty()) {
             return options;
         }
-        if (files.size() < TLS.size()) {
-            throw new IllegalArgumentException("TLS needs all of the options " + TLS + ".");
+        if (files.size() < TLS_FILES.size()) {
+            throw new IllegalArgumentException("TLS needs the option tls-dir, or all of the options " + TLS_FILES + ".");
         }
         return options.tls(files.get(0), files.get(1), files.get(2));
+    }
+
+    private RaftOptions withTlsDirectory(RaftOptions options, TlsDirectory directory) {
+        if (!Files.isDirectory(directory.path())) {
+            throw new IllegalArgumentException(directory.describeAbsence());
+        }
+        try {
+            TlsDirectory.Pair own = directory.chooseForMember(() -> ownHost(options, directory), null);
+            return options.tls(own.certificate(), own.key(), directory.authorities());
+        } catch (IOException e) {
+            throw new UncheckedIOException("Could not read the TLS directory " + directory.path() + ".", e);
+        }
+    }
+
+    /** Returns the host by which to choose a certificate, if the directory has those of several members. */
+    private String ownHost(RaftOptions options, TlsDirectory directory) {
+        String advertised = options.advertise();
+        if (advertised != null) {
+            return Address.parse(advertised).host();
+        }
+        String listen = values.get("listen");
+        if (listen != null && !listen.startsWith(":")) {
+            return Address.parse(listen).host();
+        }
+        throw new IllegalArgumentException("The TLS directory " + directory.path() + " has the keys of several members."
+                + " Use this member's own directory from `pando certs`, or add the option advertise.");
     }
 
     /** With an address alone, the member only resumes, so that an unmounted disk cannot create a second cluster. */

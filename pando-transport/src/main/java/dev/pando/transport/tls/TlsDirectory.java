@@ -1,4 +1,4 @@
-package dev.pando.cli.options;
+package dev.pando.transport.tls;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,9 +11,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory that {@code pando certs} writes and {@code --tls-dir} reads: {@code ca.crt}, and a {@code .crt} and a
- * {@code .key} file for each {@code member-HOST} and {@code client-NAME}. A Kubernetes TLS secret has {@code tls.crt}
- * and {@code tls.key} instead. The layout is flat, and its file names are valid keys of such a secret.
+ * The directory that {@code pando certs} writes, and that the CLI's and the JDBC driver's option {@code tls-dir} reads:
+ * {@code ca.crt}, and a {@code .crt} and a {@code .key} file for each {@code member-HOST} and {@code client-NAME}. A
+ * Kubernetes TLS secret has {@code tls.crt} and {@code tls.key} instead. The layout is flat, and its file names are
+ * valid keys of such a secret.
  */
 public record TlsDirectory(Path path) {
     /** The client that is created by default, and preferred to other clients. */
@@ -80,7 +81,7 @@ public record TlsDirectory(Path path) {
      *
      * @throws IllegalArgumentException if there are none
      */
-    Pair chooseForMember(Supplier<String> ownHost, @Nullable String expectedName) throws IOException {
+    public Pair chooseForMember(Supplier<String> ownHost, @Nullable String expectedName) throws IOException {
         List<Pair> members = complete(true);
         if (members.size() <= 1) {
             return members.stream().findFirst().or(this::secret).orElseThrow(() -> missing(MEMBER, "HOST"));
@@ -91,9 +92,9 @@ public record TlsDirectory(Path path) {
                 .map(this::member)
                 .filter(members::contains)
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("--tls-dir " + path + " has no certificate and key for"
-                        + " this member's host " + host + ", only " + namesOf(members) + "; give one of those hosts"
-                        + " with --advertise, or add this one with `pando certs " + host + "`"));
+                .orElseThrow(() -> new IllegalArgumentException(describe() + " has no certificate and key for"
+                        + " this member's host " + host + ", only " + namesOf(members) + "; advertise one of those"
+                        + " hosts, or add this one with `pando certs " + host + "`"));
     }
 
     /**
@@ -101,13 +102,13 @@ public record TlsDirectory(Path path) {
      *
      * @throws IllegalArgumentException if there are none, or no reason to prefer one client
      */
-    Pair chooseForClient() throws IOException {
+    public Pair chooseForClient() throws IOException {
         List<Pair> clients = complete(false);
         if (clients.contains(client(DEFAULT_CLIENT))) {
             return client(DEFAULT_CLIENT);
         }
         if (clients.size() > 1) {
-            throw new IllegalArgumentException("--tls-dir " + path + " has several clients, " + namesOf(clients)
+            throw new IllegalArgumentException(describe() + " has several clients, " + namesOf(clients)
                     + "; choose one with --tls-cert and --tls-key");
         }
         List<Pair> members = complete(true);
@@ -138,14 +139,14 @@ public record TlsDirectory(Path path) {
     }
 
     /** Returns the message for a path that is not a directory. */
-    String describeAbsence() {
+    public String describeAbsence() {
         String advice = Stream.of(CLIENT, MEMBER)
                 .map(prefix -> path.resolveSibling(prefix + path.getFileName()))
                 .filter(Files::isDirectory)
                 .map(holder -> "did you mean " + holder + "?")
                 .findFirst()
                 .orElse("create it with `pando certs`, and copy it here");
-        return "--tls-dir " + path + " is not a directory; " + advice;
+        return "The TLS path " + path + " is not a directory; " + advice;
     }
 
     private boolean hasHolderDirectory(String prefix) {
@@ -160,10 +161,14 @@ public record TlsDirectory(Path path) {
         String name = prefix + placeholder;
         if (hasHolderDirectory(prefix)) {
             return new IllegalArgumentException(
-                    "--tls-dir " + path + " has a directory for each holder; give one of them: " + path.resolve(name));
+                    describe() + " has a directory for each holder; give one of them: " + path.resolve(name));
         }
-        return new IllegalArgumentException("--tls-dir " + path + " has neither " + name + ".crt with " + name
+        return new IllegalArgumentException(describe() + " has neither " + name + ".crt with " + name
                 + ".key, nor tls.crt with tls.key; copy them from the directory that `pando certs` created");
+    }
+
+    private String describe() {
+        return "The TLS directory " + path;
     }
 
     private static String namesOf(List<Pair> pairs) {

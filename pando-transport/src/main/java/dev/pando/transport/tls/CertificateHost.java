@@ -1,4 +1,4 @@
-package dev.pando.cli.options;
+package dev.pando.transport.tls;
 
 import dev.pando.transport.Address;
 import java.net.InetAddress;
