@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Each handler receives a {@link Connection} in a transaction that Pando begins and ends. The connection and its
- * statements are closed when the handler returns. {@code docs/guide/sqlite.md} has the rules for its SQL.
+ * statements are closed when the handler returns. {@code docs/reference/sql.md} has the rules for its SQL.
  *
  * <p>With {@link Service#onStore}, every member runs the SQL, so these rules add to those in
  * {@code docs/guide/state-machines.md}:
@@ -200,7 +200,7 @@ public final class Sqlite
      * Adopts the properties with which an application has opened sqlite-jdbc, and that driver's defaults, for a
      * transactional service. Foreign keys are therefore off unless {@code foreign_keys} turns them on. A property that
      * only tunes the driver has no effect. The cluster records the properties for dates, and a member with other ones
-     * runs no handler. {@code docs/reference/sql.md} lists them all.
+     * runs no handler. {@code docs/reference/sql.md} has the rules.
      *
      * @throws IllegalArgumentException naming each property that is unknown or invalid, or that Pando cannot honour
      */
@@ -266,7 +266,7 @@ public final class Sqlite
     /**
      * Returns the data source for SQL libraries. On the thread of a transactional service's handler or migration, its
      * connections belong to that handler, and end with it. Anywhere else, a connection only describes the driver, and
-     * rejects all SQL. {@code docs/guide/sql-libraries.md} has each library's settings.
+     * rejects all SQL. {@code docs/guide/sqlite.md} has each library's settings.
      */
     public static DataSource dataSource() {
         return HandlerDataSource.INSTANCE;

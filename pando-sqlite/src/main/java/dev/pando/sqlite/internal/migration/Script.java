@@ -14,7 +14,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
-/** A migration in SQL, as a schema tool or the {@code sqlite3} shell has written it. Immutable. */
+/**
+ * A migration in SQL, as a schema tool or the {@code sqlite3} shell has written it. Immutable.
+ *
+ * <p>A transactional service drops a script's temporary tables at its end, and ignores {@code VACUUM}.
+ */
 public final class Script implements MigrationCode {
     private static final Set<String> ON = Set.of("ON", "1", "TRUE", "YES");
 

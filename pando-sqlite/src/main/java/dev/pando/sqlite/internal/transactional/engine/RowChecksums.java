@@ -22,6 +22,8 @@ import org.sqlite.core.DB;
 /**
  * Computes the checksum of a statement's {@link ChangedRows}, by reading those rows after the statement. The Raft log
  * stores checksums, so the algorithm must never change. Runs on the state machine thread.
+ *
+ * <p>A checksum omits the rows that {@code REPLACE} removes, statistics, and the terms of a full-text index.
  */
 final class RowChecksums {
     /** Only the length of a longer value is hashed, so that changing one column never loads a large blob. */
