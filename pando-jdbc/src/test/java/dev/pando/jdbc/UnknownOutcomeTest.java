@@ -27,11 +27,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("real-clock")
 final class UnknownOutcomeTest {
     @Test
-    void guideShowsTheTestedRecipe() throws IOException {
+    void manualShowsTheTestedRecipe() throws IOException {
         String source = Files.readString(Path.of("src/test/java/dev/pando/jdbc/Payments.java"));
         String method = source.substring(source.indexOf("static void pay"), source.lastIndexOf('}'));
 
-        assertThat(Path.of("../docs/guide/jdbc.md")).content().contains(method);
+        assertThat(Path.of("../docs/reference/jdbc.md")).content().contains(method);
     }
 
     /** The leader has the commit, but its member cannot apply it. */

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The snapshots of one connection. Each has its own files open, and an application may never close its results. Reads
  * of the same state therefore share a snapshot, and the number of states is bounded. One thread uses it at a time.
+ *
+ * <p>Beyond that bound, the oldest snapshot ends, and a read of its results fails with SQLState 40001. So does a read
+ * after the member has replaced its database with a checkpoint.
  */
 final class OpenSnapshots {
     private static final int MAX_OPEN = 32;

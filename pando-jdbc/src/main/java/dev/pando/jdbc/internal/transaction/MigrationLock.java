@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A very long pause or partition can still cost the member its lock, and another member may then run the same migration.
  * Once another member has written, this one therefore commits nothing until the tool has given up.
+ *
+ * <p>Each statement on the tool's connection takes the lock. So even a read on it fails with SQLState 55006 while the
+ * migration has uncommitted writes on a second connection.
  */
 public final class MigrationLock {
     enum State {
