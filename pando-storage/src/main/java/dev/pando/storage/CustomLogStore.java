@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Calls come from several threads, but never concurrently, so an implementation needs no locking. A store belongs to
  * one member, and should fail to open while it is open elsewhere.
  *
+ * <p>At each start, the member reads all entries after its snapshot. A recovery's safety copy includes the store only
+ * if its files are in the folder that the factory receives.
+ *
  * @apiNote Extension point.
  */
 public interface CustomLogStore extends AutoCloseable {
