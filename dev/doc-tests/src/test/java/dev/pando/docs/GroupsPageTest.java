@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real-clock")
 final class GroupsPageTest {
     private static final Pattern ASSIGNMENT = Pattern.compile("(?:export )?(\\w+)=(\\S+)");
-    private static final Pattern START = Pattern.compile("(pando host .*) & (\\w+)=\\$!");
+    private static final Pattern START = Pattern.compile("(bin/pando host .*) & (\\w+)=\\$!");
     private static final Pattern STOP = Pattern.compile("kill (.*); wait \\1");
     private static final Pattern PORT = Pattern.compile(":102\\d\\d");
 
@@ -241,7 +241,7 @@ final class GroupsPageTest {
     }
 
     private int execute(String command, InputStream input, ByteArrayOutputStream output) {
-        assertThat(command).startsWith("pando ");
+        assertThat(command).startsWith("bin/pando ");
         String[] arguments =
                 Stream.of(command.split(" ")).skip(1).map(this::expand).toArray(String[]::new);
         PrintStream stream = new PrintStream(output, false, UTF_8);
