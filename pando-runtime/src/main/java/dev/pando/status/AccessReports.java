@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * detail is {@code MODE HASH PROBLEM}. It is about a peer, or about no member if it describes the sender.
  *
  * <p>An event of the kind {@code CERTIFICATE} adds the {@link CertificateState} of the same member, if it has any.
+ * Its time is the expiry of that member's chain, or 0, and its detail names the servers whose certificates are denied.
  */
 public final class AccessReports {
     private static final String KIND = "ACCESS";

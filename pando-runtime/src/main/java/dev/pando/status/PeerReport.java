@@ -158,7 +158,10 @@ public final class PeerReport {
     /** The most origins that one report holds. */
     public static final int MAX_ORIGINS = 64;
 
-    /** The id of the files from which each state machine has started. Absent: nothing to compare. */
+    /**
+     * The id of the files from which each state machine has started. If there are too many, each report holds another
+     * selection. Absent: nothing to compare.
+     */
     public static final ReportField<Map<Integer, Long>> ORIGINS = declare(byMachine("health.origin.", MAX_ORIGINS));
 
     /** False while the sender has origins that it will report later. Absent: it reports none at all. */
@@ -182,7 +185,7 @@ public final class PeerReport {
     /** The sender's requests to its leader are queued on a slow link. Absent: they can time out. */
     public static final ReportField<Boolean> FORWARDING = declare(flag("forwarding"));
 
-    /** In a client's ping. A slow query of that client is running. Absent: the client may fail over. */
+    /** In a client's ping. A query of that client has run for 10 ms or more. Absent: the client may fail over. */
     public static final ReportField<Boolean> QUERY_RUNNING = declare(flag("query.running"));
 
     /** In a client's ping. A slow query holds the state machine thread. Absent: none is known to. */
