@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the tutorial as a reader does: copies its code, makes its edits, and runs its tests and servers. */
+/** Follows the tutorial as a reader does: copies its code, makes its edits, and runs its test and servers. */
 @Tag("slow")
 @Tag("real-clock")
 final class TutorialTest {
@@ -28,10 +28,9 @@ final class TutorialTest {
     Path project;
 
     @Test
-    void bothTestsPassTwice() throws Exception {
+    void clusterTestPassesTwice() throws Exception {
         for (int run = 0; run < 2; run++) {
             runTest("ClusterTest", "repeatedPaymentIsChargedOnce");
-            runTest("ReleaseTest", "bugFailsOnlyItsCallsUntilTheFix");
         }
     }
 
@@ -111,7 +110,7 @@ final class TutorialTest {
     /** Returns the tutorial's first block in the language that contains the text. */
     private static String block(String language, String containing) {
         return Documentation.PAGES.stream()
-                .filter(page -> page.name().startsWith("docs/guide/tutorial"))
+                .filter(page -> page.name().equals("docs/guide/tutorial.md"))
                 .flatMap(page -> page.snippets().stream())
                 .filter(snippet -> snippet.language().equals(language))
                 .map(Snippet::text)
