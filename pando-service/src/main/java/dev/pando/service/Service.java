@@ -200,7 +200,10 @@ public final class Service {
         return onHeapWith(factory, StateFormat.ofFields(factory));
     }
 
-    /** Like {@link #onHeap(Supplier)}, with your own codec for snapshots of the state. */
+    /**
+     * Like {@link #onHeap(Supplier)}, with your own codec for snapshots of the state. Pando does not verify those, and
+     * the codec cannot read snapshots in the default format.
+     */
     public <S> Handlers<S, S> onHeap(Supplier<S> factory, Codec<S> snapshots) {
         HeapMachine.requireNewInstances(factory);
         return onHeapWith(factory, StateFormat.of(Objects.requireNonNull(snapshots, "snapshots")));

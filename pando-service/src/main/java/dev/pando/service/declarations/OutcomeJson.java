@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Some parts may differ between correct members, and are not compared. The message of an error may depend on the
  * locale or the release. The first outcome of a duplicate has the fields of the release that stored it. Release 0.7
  * writes no warning of {@link Inexact}.
+ *
+ * <p>The property {@code schema} has the checksum of a store's migrations, unless that is 0.
  */
 public final class OutcomeJson {
     private static final SerializedString TYPE = new SerializedString(Reply.TYPE);

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A caller's key as the log holds it. The caller computes every part, so members of different releases agree on them.
  *
+ * <p>A command holds 16 bytes of id, 8 of fingerprint, and the two limits in 4 bytes each. The hashed text is UTF-16BE.
+ *
  * @param id the first 128 bits of the SHA-256 of the key's UTF-16 text, so that all keys have one size
  * @param fingerprint identifies the command, to detect that the key is used for another one
  */

@@ -19,7 +19,11 @@ import java.io.OutputStream;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/** A service whose state is an object on the heap. Its snapshot is a format byte, the request keys and the state. */
+/**
+ * A service whose state is an object on the heap. Its snapshot is a format byte, the request keys and the state.
+ *
+ * <p>The format byte is 1. The number of keys follows, and then each key with its fingerprint, expiry and outcome.
+ */
 public final class HeapMachine<S> extends ServiceMachine<S, S> implements AutoCloseable {
     private static final int FORMAT = 1;
 

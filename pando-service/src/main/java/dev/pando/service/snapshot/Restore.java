@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds a state from new objects, and from the initial values that their constructors create. A {@link GraphReader}
  * takes the data from a snapshot, and a {@link TrialRestore} from the running state. Not thread-safe.
+ *
+ * <p>A restore fills the initial objects and collections, but replaces arrays, records and holders such as an {@code
+ * AtomicLong}. A comparator or transient helper must therefore reach other fields through {@code this}. A collection
+ * keeps the class that it has in the snapshot, even if a release changes the initializer.
  */
 abstract class Restore {
     /** For each initial object, the one that another call of the same constructor has put in its place. */

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * Compares the parts of a state that no snapshot holds: comparators, captured variables and Kotlin's delegates. A
  * restore takes them from the application's constructors. That is right only if they have the same classes and data as
  * the originals, and refer to the restored objects. Not thread-safe.
+ *
+ * <p>The comparison cannot detect two comparators that agree on all current elements but not on later ones, or an
+ * unmodifiable view of a {@code subList}.
  */
 final class UnsavedParts {
     private final IdentityHashMap<Object, Object> copies;

@@ -7,8 +7,8 @@ import dev.pando.service.values.InvalidJsonException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A query or an {@linkplain AgendaRequests operator's command} that a service runs by itself, without a handler. {@code docs/reference/services.md} lists the
- * arguments and results.
+ * A query or an {@linkplain AgendaRequests operator's command} that a service runs by itself, without a handler. Its
+ * JSON response has the result in {@code value}, or a caller's mistake in {@code invalid}.
  */
 public record BuiltIn(String name, JsonNode arguments) {
     /** Returns an {@link Overview}. */

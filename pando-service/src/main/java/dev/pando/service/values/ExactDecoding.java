@@ -32,6 +32,9 @@ import java.util.function.Supplier;
 /**
  * Makes a mapper decode what was encoded: sets and maps keep their order, and a Kotlin {@code object} is its one
  * instance. A sorted collection can be decoded only in its natural order, so another order is an error.
+ *
+ * <p>A {@code Queue} arrives in the order of its iterator. A field that is declared as {@code Collection}, {@code
+ * List}, {@code Set} or {@code Map} comes back as a plain collection of that type.
  */
 @SuppressWarnings("serial") // Jackson's classes are serializable, but these are never serialized
 final class ExactDecoding extends SimpleModule {

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Rejects a request or a message that lacks a primitive field, which Jackson would read as 0 or false. Unlike a row,
  * such JSON has no {@link FieldHistory} to tell an added field from one that was empty.
+ *
+ * <p>A plain class may give the field a default instead, and a Kotlin class follows Jackson's Kotlin module. Below
+ * protocol level 7, a logged command still reads 0 or false.
  */
 @SuppressWarnings("serial") // Jackson's classes are serializable, but these are never serialized
 final class MissingPrimitives extends BeanDeserializerModifier {

@@ -41,6 +41,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes exactly those JDK values in a row that Jackson would alter, such as a relative path or a pattern with flags.
  * Each reader still accepts Jackson's form, and an application's own serializer or deserializer stays in place.
+ *
+ * <p>A {@code BitSet} has such a form only in rows. A command or a result must hold its {@code long[]} instead.
  */
 @SuppressWarnings("serial") // Jackson's classes are serializable, but these are never serialized
 final class RowForms extends SimpleModule {

@@ -21,6 +21,9 @@ import java.util.Set;
  *
  * <p>A field belongs to the object at its path. An element of a list has no path, because the list may have been
  * reordered, so it is recognized only if it is unchanged.
+ *
+ * <p>It sees only the fields that Jackson reports as unknown. It cannot protect what an application's deserializer or
+ * {@code defaultImpl} discards, or a class that {@code @JsonFormat} writes as an array.
  */
 final class UnknownFields {
     private static final ObjectMapper TREES = new ObjectMapper(JsonType.newFactory());

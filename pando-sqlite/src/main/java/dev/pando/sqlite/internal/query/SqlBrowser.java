@@ -15,7 +15,12 @@ import java.util.concurrent.TimeUnit;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteLimits;
 
-/** Runs one browse request on a read-only connection, which is closed afterwards. Runs on a query thread. */
+/**
+ * Runs one browse request on a read-only connection, which is closed afterwards. Runs on a query thread.
+ *
+ * <p>SQLite cannot stop inside one function call, so {@code instr} or {@code replace} on a huge value can exceed the
+ * timeout. The member cannot close until that call has ended.
+ */
 final class SqlBrowser {
     private static final int STEPS_PER_CHECK = 100;
 
