@@ -1,4 +1,4 @@
-# Three instances of the application, with TLS and an access policy (docs/guide/deploying.md).
+# Three instances of the application, with TLS and an access policy (docs/guide/spring-boot.md).
 apiVersion: v1
 kind: Service
 metadata:

@@ -32,7 +32,7 @@ class DocumentationTest {
     private static final Path ROOT = Path.of("..");
 
     /** {@code KubernetesTest} runs this page's curl command, which needs the pods of the Spring example. */
-    private static final String PAGE_WITH_PODS = "guide/deploying.md";
+    private static final String PAGE_WITH_PODS = "guide/spring-boot.md";
 
     private static final Service BANK = Bank.named("bank");
     private static final String TOKEN = "0123456789abcdef";
