@@ -55,7 +55,9 @@ final class MemberOptions {
     private static final List<String> TLS_FILES = List.of("tls-cert", "tls-key", "tls-ca");
 
     static final List<String> NAMES = Stream.of(
-                    SETTERS.keySet(), TLS_FILES, List.of(TLS_DIR, "listen", "join", "found", "import", "restore", "lease"))
+                    SETTERS.keySet(),
+                    TLS_FILES,
+                    List.of(TLS_DIR, "listen", "join", "found", "import", "restore", "lease"))
             .flatMap(Collection::stream)
             .toList();
 
@@ -111,7 +113,8 @@ final class MemberOptions {
             return options;
         }
         if (files.size() < TLS_FILES.size()) {
-            throw new IllegalArgumentException("TLS needs the option tls-dir, or all of the options " + TLS_FILES + ".");
+            throw new IllegalArgumentException(
+                    "TLS needs the option tls-dir, or all of the options " + TLS_FILES + ".");
         }
         return options.tls(files.get(0), files.get(1), files.get(2));
     }
