@@ -60,7 +60,7 @@ final class JdbcGuideTest {
             start(HOSTS.get(i), program, url + "&advertise=" + peers.get(i));
         }
         for (int i = 0; i < HOSTS.size(); i++) {
-            String prompt = Programs.firstLine(processes.get(i));
+            String prompt = Programs.nextLine(processes.get(i));
             String log = Files.readString(logOf(HOSTS.get(i)));
             assertThat(prompt).as(log).isEqualTo("Type a note.");
         }
@@ -92,7 +92,7 @@ final class JdbcGuideTest {
         Writer input = member.outputWriter(UTF_8);
         input.write(note + "\n");
         input.flush();
-        return Programs.firstLine(member);
+        return Programs.nextLine(member);
     }
 
     private static String pando(String... arguments) throws Exception {
