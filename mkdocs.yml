@@ -1,4 +1,4 @@
-# The documentation site. `dev/doc-tests/references --site` copies docs/, adds the generated lists, and builds target/site.
+# The documentation site. `dev/doc-tests/references site` copies docs/, adds the generated lists, and builds target/site.
 # The site contains only docs/, so pages name other repository files by path instead of linking to them.
 site_name: Pando
 site_description: A Raft library for Java
