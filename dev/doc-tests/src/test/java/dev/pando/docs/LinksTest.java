@@ -34,6 +34,19 @@ final class LinksTest {
     }
 
     @Test
+    void noPageOfTheSiteLinksToAFileOutsideIt() {
+        Path docs = Documentation.ROOT.resolve("docs");
+        List<Path> targets = Documentation.PAGES.stream()
+                .filter(page -> page.file().startsWith(docs))
+                .flatMap(page -> page.links().stream()
+                        .filter(link -> !link.text().contains("://"))
+                        .map(link -> target(page.file(), link.text())))
+                .toList();
+
+        assertThat(targets).isNotEmpty().allMatch(target -> target.startsWith(docs));
+    }
+
+    @Test
     void everyPageUnderDocsIsReachedFromItsReadme() {
         Path docs = Documentation.ROOT.resolve("docs");
         List<Path> reached = new ArrayList<>(List.of(docs.resolve("README.md")));
