@@ -102,7 +102,10 @@ final class Elections {
         requestVotes(state.term(), false, isTransfer);
     }
 
-    /** Bootstraps a cluster: the first member elects itself, without asking other voters. */
+    /**
+     * Bootstraps a cluster: the first member elects itself, without asking other voters. That is safe, because the
+     * others cannot campaign before they have the first configuration entry.
+     */
     void bootstrap(long requestId, Configuration initial) {
         roles.becomeCandidate(new Bootstrap(requestId, initial));
     }

@@ -29,6 +29,8 @@ import org.slf4j.LoggerFactory;
  * <p>Grants select no keys, because every transaction, range and watch would then need a check of its own. A serial
  * number counts together with its holder's name, because tools spell an issuer's name in different ways, and a holder
  * can change its certificate's fingerprint.
+ *
+ * <p>A {@code deny} line applies in audit mode and to members, because a leaked key cannot wait for a rollout.
  */
 public final class AccessControl {
     /** The principal of a certificate that proves no name. */

@@ -20,6 +20,8 @@ import java.util.regex.Pattern;
 /**
  * The {@code /sessions} endpoints. A client opens a session and sends its id and a sequence number with each write, in
  * the {@code Idempotency-Key} header, so that retries are deduplicated.
+ *
+ * <p>Free-form keys would have to be kept for a guessed time, whereas sequence numbers show what a member can forget.
  */
 public final class SessionEndpoints {
     private static final Duration TIME_TO_LIVE = Duration.ofMinutes(15);

@@ -9,6 +9,9 @@ import java.io.IOException;
  * A command that changes a recipe's size limit, its {@code Quota}. A recipe stores a default quota, and an explicit one
  * that overrides the default. Needs protocol level 3.
  *
+ * <p>This command needs the admin role on everything, even if it lowers the quota. To let a team lower its own quota
+ * safely, each recipe would have to store the operator's limit beside the team's.
+ *
  * @param isDefault whether it changes the default quota, and not the explicit one
  * @param bytes the quota, or {@link #UNSET}
  */

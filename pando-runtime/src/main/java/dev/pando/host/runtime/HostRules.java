@@ -34,6 +34,11 @@ import java.util.function.Supplier;
  * a host identifies itself by {@code HostRequests.FROM_HOST}. A custom transport must report its members in
  * {@code Connection.principal()}.
  *
+ * <p>A request that locates, wakes or inspects a named group needs the monitor role on that group, as does a channel to
+ * the group ({@link GroupGate}). Following an operation needs that role on each of the operation's groups. A request
+ * that operates on, creates, deletes, adopts or untrashes a group needs the admin role on that group. A request that
+ * changes the hosts or the fleet needs the admin role on the whole fleet.
+ *
  * @param metadata returns the host's metadata, which may be outdated
  * @param isKnownHost tells whether an address is that of this host or of one of its peers
  */

@@ -12,6 +12,10 @@ import java.util.Collections;
  * <p>A placeholder is an empty command for the built-in state machine, {@link OperatorEntries#MACHINE}. Every leader
  * replaces such a command by a rejection entry. If an earlier attempt of the payload is already in the log, the
  * placeholder counts as a duplicate, and gets that attempt's result. Stateless.
+ *
+ * <p>A member may deny the retry of a payload that another member has accepted, so a denial alone does not prove that
+ * the payload had no effect. The log therefore decides between the payload and its placeholder. Opening a new session
+ * instead would leave the later payloads in doubt.
  */
 public final class Placeholders {
     private static final byte[] PAYLOAD = {};

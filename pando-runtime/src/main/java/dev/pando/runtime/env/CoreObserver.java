@@ -15,6 +15,8 @@ import java.util.List;
  * Production uses {@link #NONE}.
  *
  * <p>Called on the node's loop, except for {@link #onStart} and {@link #onPersisted}.
+ *
+ * <p>An observer outside the member would miss a vote that is sent before it is durable.
  */
 public interface CoreObserver {
     CoreObserver NONE = new CoreObserver() {};

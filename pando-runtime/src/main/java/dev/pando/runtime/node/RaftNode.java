@@ -145,6 +145,10 @@ public final class RaftNode implements NodeContext {
 
     // Inputs
 
+    /**
+     * Schedules only the next tick, so a pause of the process counts as one tick. The member then processes its queued
+     * messages before it suspects the leader.
+     */
     private void scheduleTick() {
         loop().schedule(config().tickNanos(), () -> {
             if (!stopped) {

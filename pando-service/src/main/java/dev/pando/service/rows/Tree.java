@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An immutable B+ tree. A change copies one path, and shares the other nodes. A query or a snapshot therefore fixes the
  * state by keeping a reference, and a failed handler is undone by dropping one.
+ *
+ * <p>The recipes' {@code PackedTree} makes less garbage, but each of its views can be written out only once.
  */
 public final class Tree implements Rows {
     public static final Tree EMPTY = new Tree(Leaf.EMPTY);

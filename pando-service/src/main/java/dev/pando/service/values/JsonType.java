@@ -24,7 +24,12 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes and reads the values of one declared type as JSON. Thread-safe. */
+/**
+ * Writes and reads the values of one declared type as JSON. Thread-safe.
+ *
+ * <p>Reading a request fails on an unknown field. A member of an older release that ignored a new component would apply
+ * another command than the other members.
+ */
 public final class JsonType {
     private static final String OWN_MODULE = "pando-ordered-sets";
 

@@ -15,6 +15,9 @@ import java.util.TreeSet;
 /**
  * A thread-safe copy-on-write {@link Disk} that reads from another disk and keeps all changes in memory. It lets the
  * real start-up code run as a dry run, to find out what a start would change.
+ *
+ * <p>A second implementation of the crash recovery would drift from the real one, and a dry-run flag in the real one
+ * would risk a write.
  */
 final class ScratchDisk implements Disk {
     private final Disk disk;

@@ -184,7 +184,10 @@ public final class HostedMachines {
         }
     }
 
-    /** Ends the batch of each state machine, and halts those that fail to. */
+    /**
+     * Ends the batch of each state machine, and halts those that fail to. An operator cannot skip such a failure,
+     * because batches differ between members, so no entry is to blame.
+     */
     public void endBatch() {
         List<HostedMachine<?, ?>> all = sorted;
         for (int i = 0; i < all.size(); i++) { // allocates no iterator

@@ -6,6 +6,8 @@ package dev.pando.runtime.statemachine.offline;
  * has issued. The data records neither, so both numbers are the time in microseconds since 1970. That clock outruns
  * any cluster, although each restart of a member may skip a million terms.
  *
+ * <p>These numbers stay exact as JSON numbers until the year 2255.
+ *
  * @param minIndexes the least number of indexes to skip, as the user has requested; 0 without a request
  * @param nowMs the time since the epoch
  */

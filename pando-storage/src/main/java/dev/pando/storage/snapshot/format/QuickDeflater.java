@@ -9,6 +9,8 @@ import java.util.Arrays;
  * Compresses a chunk into the deflate format (RFC 1951), faster but less tightly than the JDK's fastest level. It looks
  * up one candidate for each match, and writes a single block with the fixed Huffman codes of section 3.2.6. Not
  * thread-safe.
+ *
+ * <p>This class only removes repetition, so it does not shrink random text such as hexadecimal digits.
  */
 final class QuickDeflater {
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
