@@ -29,7 +29,7 @@ public interface CommandContext {
     /**
      * Returns the replicated time in milliseconds, for uses such as expiry. Replicated time never decreases, advances
      * only while the cluster has a leader, and is unrelated to wall-clock time. Under one leader, it follows that
-     * leader's monotonic clock.
+     * leader's monotonic clock. Compute a deadline from this time, because one in epoch milliseconds would never come.
      */
     long timeMs();
 

@@ -14,8 +14,12 @@ import java.util.function.Consumer;
  * <p>A group name has 1 to 64 ASCII letters, digits, dots, hyphens and underscores, and starts with a letter or digit.
  * Any other name is rejected with {@link IllegalArgumentException}.
  *
+ * <p>To move a replica between standalone hosts, {@link #join} the group on the new host, and then let the old replica
+ * {@linkplain Member#leave leave}.
+ *
  * <p>A replica that {@linkplain Member#leave leaves} its group or is removed from it loses its files, and may join
- * again as a new member. A replica that fails stops alone; {@link #groups} reports why.
+ * again as a new member. A replica that fails stops alone; {@link #groups} reports why. The host never restarts a
+ * failed replica with empty files, because the replica would forget how it has voted.
  *
  * <p>The groups share the threads that run state machines and complete futures. On those threads, a blocking method of
  * the host or of any of its members throws {@link IllegalStateException}.

@@ -76,7 +76,8 @@ public final class HostOptions {
 
     /**
      * Runs the state machines and queries of some groups on pools of their own, so that they can block without
-     * delaying the other groups. Default: none.
+     * delaying the other groups. Default: none. Among the other groups, those with a state machine on disk share a
+     * separate pool too.
      *
      * <p>If the predicate throws, or the function that supplies a group's options does, that group does not start.
      *

@@ -300,6 +300,7 @@ public final class RaftOptions {
      * Makes the member join as a witness: a voter that stores the log and the other members' snapshots, but runs no
      * state machines and serves no application. Two full members and a witness tolerate the loss of any one of them.
      * Set it at every start. A witness cannot bootstrap a cluster, run on a host, be a read replica or have a priority.
+     * It needs the bandwidth to receive every entry and each of the leader's snapshots.
      */
     public RaftOptions witness() {
         return with(b -> b.witness = true);

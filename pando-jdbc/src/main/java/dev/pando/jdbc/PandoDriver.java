@@ -25,6 +25,12 @@ import org.jspecify.annotations.Nullable;
  * and later ones share it. The database is SQLite, and its transactions are serializable across all members.
  * {@code docs/guide/jdbc.md} has the limits, and {@code docs/reference/jdbc.md} the options. Thread-safe.
  *
+ * <p>Until its first write, a transaction reads only durable data. If an earlier commit of its process is still in
+ * flight and changes a read's result, the read waits for that commit.
+ *
+ * <p>While the member is not ready, as when it cannot reach a majority, {@link Connection#isValid} returns false, and
+ * so Spring's health check fails. A full disk does not count, because the member can still read.
+ *
  * @apiNote Application API.
  */
 public final class PandoDriver implements Driver {
@@ -98,7 +104,10 @@ public final class PandoDriver implements Driver {
         });
     }
 
-    /** Waits until the member is ready. With {@code peers}, that includes waiting for enough of them to start. */
+    /**
+     * Waits until the member is ready. With {@code peers}, that includes waiting for enough of them to start. The first
+     * start waits for all peers, without a timeout.
+     */
     @Override
     public @Nullable Connection connect(String url, @Nullable Properties properties) throws SQLException {
         if (!acceptsURL(url)) {

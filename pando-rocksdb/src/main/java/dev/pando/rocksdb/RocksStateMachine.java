@@ -198,7 +198,10 @@ public abstract class RocksStateMachine<C, R, Q, A>
         }
     }
 
-    /** Returns whether any column family has a key. */
+    /**
+     * Returns whether any column family has a key. If your factory writes the same keys on every member, override this
+     * method to return false.
+     */
     @Override
     public Optional<Boolean> hasInitialState() {
         return Optional.of(betweenCommands(database::hasKeys));

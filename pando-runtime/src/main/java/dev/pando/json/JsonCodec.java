@@ -13,7 +13,12 @@ import java.lang.reflect.Type;
  *
  * <p>{@code java.time} values, {@code Optional} and sealed types need no module and no annotation. The JSON names the
  * case of a sealed type by its simple name, so a renamed case must keep its old name in a {@code JsonTypeName}. If
- * your own mapper lacks support for one of these types, the codec adds it to a copy of the mapper.
+ * your own mapper lacks support for one of these types, the codec adds it to a copy of the mapper. A null or missing
+ * {@code Optional} property is read as empty. A sealed type with your own {@code JsonTypeInfo}, creator or
+ * deserializer keeps that form, and needs no {@code JsonSubTypes}.
+ *
+ * <p>A result that cannot be encoded halts its state machine, so the codec checks its type when you create it. That
+ * check cannot see what a property of type {@code Object} will hold.
  *
  * <p>This class runs with either Jackson, but compiling a call to it needs Jackson 2's {@code jackson-core}, which the
  * Spring Boot starter brings. Other applications that have only Jackson 3 use {@link Jackson3Codec}.

@@ -23,6 +23,8 @@ public interface Agenda {
      * Runs a declared command once the leader's clock reaches a time. It replaces any command with the same id. If its
      * handler throws, even a declared error, the leader retries it. Its result is discarded.
      *
+     * <p>The leader retries all failed commands together, so many slow failures can delay a later command.
+     *
      * @param id 1 to 256 printable characters
      * @throws IllegalArgumentException if the id is invalid, or the command is not declared
      */

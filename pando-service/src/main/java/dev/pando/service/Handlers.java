@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * Immutable: each method that adds a handler returns a copy.
  *
  * <p>The handlers of commands run one at a time. In a {@linkplain Service#transactional transactional} service, only
- * the leader runs them, and any exception fails only its command.
+ * the leader runs them, and any exception fails only its command. The log holds that command's name, result and
+ * changes, but not its components.
  *
  * <p>In other services, every member runs them in the same order. Such a handler must depend only on the state, the
  * command and the {@link CommandContext}. It may throw a {@linkplain Service#error declared error} or a

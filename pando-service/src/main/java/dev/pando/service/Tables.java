@@ -32,7 +32,8 @@ import java.util.Set;
  * Handlers<Transaction, ReadTransaction> handlers = service.transactional(Tables.onHeap(CARDS, RECEIPTS));
  * }</pre>
  *
- * <p>A release may add tables. The rows of a table that a release does not declare are kept.
+ * <p>A release may add tables. The rows of a table that a release does not declare are kept. During a rollout, a result
+ * from the old release lacks the new fields, even if the row has them.
  *
  * @apiNote Application API.
  */

@@ -61,6 +61,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code commit()} protects the work so far from a later {@code rollback()} or {@code abort()}, but not from the
  *       command's failure. The end of JDBI's {@code inTransaction} is no commit. When the handler returns, all work
  *       that was not rolled back is committed. The function for the next deadline must not commit or roll back.
+ *   <li>Without an open transaction, {@code rollback()} undoes all work since the last commit, or since the handler's
+ *       start.
  *   <li>{@code last_insert_rowid()} and {@code changes()} see only the current command. {@code random()} is
  *       predictable, so do not use it for secrets.
  *   <li>A migration runs with foreign keys off, and they are checked afterwards. Its {@code BEGIN}, {@code COMMIT} and
@@ -116,6 +118,9 @@ public final class Sqlite
     /**
      * Declares the schema of version 0. Once it is deployed, change it only through migrations.
      *
+     * <p>If the schema or the migrations of a new transactional service may insert rows, its queries wait until the
+     * leader has run them. That needs the service on all members.
+     *
      * @param sql statements that are separated by semicolons. They do not run on an imported database, but must
      *     describe it
      * @throws IllegalArgumentException if the script rolls back, attaches a database, or has a placeholder
@@ -148,6 +153,9 @@ public final class Sqlite
     /**
      * Adds statements that run in one transaction, once all members have a {@linkplain Service#version version}. If
      * they fail, a transactional service continues without them. Any other service halts until a release corrects them.
+     *
+     * <p>A cluster or group that was created with a failing migration starts at that release's version. It therefore
+     * needs a corrected release, and cannot return to the previous one.
      *
      * @throws IllegalArgumentException unless the version is higher than that of the previous call
      */
@@ -267,6 +275,9 @@ public final class Sqlite
      * Returns the data source for SQL libraries. On the thread of a transactional service's handler or migration, its
      * connections belong to that handler, and end with it. Anywhere else, a connection only describes the driver, and
      * rejects all SQL. {@code docs/guide/sqlite.md} has each library's settings.
+     *
+     * <p>Use no connection pool, which would keep a connection beyond its handler. Use no id pool either: if the
+     * command that reserves a range of ids fails, its reservation is undone, and the same ids are reserved again.
      */
     public static DataSource dataSource() {
         return HandlerDataSource.INSTANCE;

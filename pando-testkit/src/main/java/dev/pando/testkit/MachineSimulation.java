@@ -43,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All instances run in one JVM, so they agree on whatever is fixed for a JVM: the iteration order of {@code Set.of}
  * and {@code Map.of}, the hash codes of enums and other static objects, the locale, the time zone and the environment.
- * A dependency on these is not found, nor one on a clock that is read in units longer than a second.
+ * A dependency on these is not found, nor one on a clock that is read in units longer than a second. Nor is a mistake
+ * that all members make alike, such as a service's change before an error, or a deadline that stays due.
  *
  * <p>The handlers of a transactional service need not be deterministic, and may throw. Only the simulated leader runs
  * them, and the replay applies their changes. Its migrations must succeed, and its queries must agree after a restore.

@@ -150,7 +150,10 @@ final class DeliveryRound implements SideTask {
         }
     }
 
-    /** Ends the round without waiting for its attempt, which may ignore its interrupt. That attempt counts as failed. */
+    /**
+     * Ends the round without waiting for its attempt, which may ignore its interrupt. That attempt counts as failed. If
+     * it succeeds later, the receiver gets a duplicate with the same id.
+     */
     synchronized void abandon() {
         cancel();
         if (running != null && !dropped.contains(running.message.number())) {

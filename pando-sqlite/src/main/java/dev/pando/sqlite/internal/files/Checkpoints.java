@@ -18,6 +18,8 @@ import org.sqlite.core.DB;
 /**
  * Copies the database for Pando's checkpoints, and bounds SQLite's write-ahead log, which grows while an older state is
  * being read. Runs on the state machine thread, except for the copying.
+ *
+ * <p>If queries of more than 2 s always overlap, the write-ahead log keeps growing until they pause.
  */
 public final class Checkpoints {
     public static final int BATCHES_PER_LOG_CHECK = 16;
