@@ -246,6 +246,8 @@ public interface PandoClient extends AutoCloseable {
      * The snapshot is downloaded as its events are read. If its member is lost meanwhile, its iterator throws
      * {@link NotDoneException}; start a new replay then. The caller must close the result.
      *
+     * <p>A client has no projections, but it can read a projection's snapshot with this method.
+     *
      * @throws NoLeaderException if no member responds within 30 s
      * @throws ClosedException if the client is closed
      */

@@ -50,6 +50,8 @@ public final class PandoDriver implements Driver {
     /**
      * Returns the driver's service, which is named {@code jdbc}. Add your own commands and queries to it, and implement
      * them on the {@link #database}. Your declared names must not begin with {@code pando.}.
+     *
+     * <p>The commands that one thread submits run one after another, even with {@code submitAsync}.
      */
     public static Service service() {
         return DriverService.SERVICE;
@@ -82,6 +84,9 @@ public final class PandoDriver implements Driver {
     /**
      * Stops the member of a URL gracefully, if it is running. Close the connections first, because their calls fail
      * afterwards. The next connection starts the member again, unless {@link #start} had started it.
+     *
+     * <p>If another thread is starting the member, this call waits for that start. To give up a start that waits for
+     * its peers, interrupt that thread.
      *
      * @throws IllegalArgumentException if the URL is invalid
      */

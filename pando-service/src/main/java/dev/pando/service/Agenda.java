@@ -26,7 +26,8 @@ public interface Agenda {
      * <p>The leader retries all failed commands together, so many slow failures can delay a later command.
      *
      * @param id 1 to 256 printable characters
-     * @throws IllegalArgumentException if the id is invalid, or the command is not declared
+     * @throws IllegalArgumentException if the id is invalid, or the command is not declared, contains a null that is
+     *     not marked {@code @Nullable}, or could not be decoded later
      */
     void schedule(String id, Instant time, Command<?> command);
 

@@ -151,6 +151,9 @@ public final class Service {
      *
      * <p>A key belongs to one service, and is kept for at least that time after its first use.
      *
+     * <p>Pando never lowers a limit that you set here. If you set none for a service on the heap, give all members the
+     * same heap, because the default depends on the leader's.
+     *
      * @param time from a second to ten years of {@linkplain CommandContext#timeMs replicated time}
      * @param maxKeys while this many keys are kept, a command with a new key fails with {@link QuotaExceededException}
      */

@@ -41,6 +41,8 @@ public interface ServiceClient {
      * the first result or declared error. That holds through any member or client, and across restarts. A different
      * command with that key fails with {@link CommandRejectedException}.
      *
+     * <p>If the first command with a key is rejected with {@link CommandRejectedException}, the key stays unused.
+     *
      * @param key 1 to 256 characters. A service has one set of keys, and does not know on whose behalf the application
      *     calls. So prefix the key with that user's identity if users do not trust each other
      * @throws IllegalArgumentException if the key is null, blank or too long

@@ -69,7 +69,8 @@ import org.jspecify.annotations.Nullable;
  *       {@code PRAGMA foreign_keys} have no effect, and {@code PRAGMA legacy_alter_table} lasts until its end.
  *   <li>An edit of a deployed migration may change only comments, white space and case, outside string literals. In a
  *       Java migration, an edited parameter goes unnoticed, but other SQL from a new library counts as an edit. Stop
- *       the members gracefully then, so that none replays the migration.
+ *       the members gracefully then, so that none replays the migration. If a literal spans lines, keep the file's
+ *       line endings. If a Java migration builds a write at run time, an edit of its values goes unnoticed too.
  *   <li>An imported database has version 0, so pass the output of {@code sqlite3 old.db '.schema --nosys'} to {@link
  *       #schema}. Commands must supply any value whose default is the current time.
  *   <li>The file never shrinks. To shrink it, run {@code VACUUM} on a backup's database, and import that with the
@@ -138,6 +139,10 @@ public final class Sqlite
      * Declares the numbered {@code .sql} files in a folder on the class path as the migrations of a transactional
      * service. The files run in the order of their numbers. The first has version 1, the second version 2, and so on,
      * except that they leave out any version that you pass to {@link #migration(int, Migration)}.
+     *
+     * <p>If a member's checkpoint lacks some migrations, the member first tries the scripts on an empty database. A
+     * syntax error stops its start. So does any failure of the first script, unless you have called {@link
+     * #importedAt}. Other failures only log a warning.
      *
      * @param folder such as {@code db/migration}, in the layout of Flyway, Prisma, Drizzle or a similar tool
      * @throws IllegalArgumentException if the folder has no migration, or a file whose place or content is unclear,

@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class is the JVM's end of the pipes to the parent and the child. The parent sends lines, each of which is the
  * name of an {@link Event} or the child's exit code. A thread of this class reads them.
+ *
+ * <p>Without the parent, the JVM starts the command itself, and forwards only SIGTERM, SIGINT, SIGHUP and SIGUSR1.
+ * SIGSTOP, or reading the terminal from the background, then freezes the JVM, which cannot end the command meanwhile.
+ * If {@code /bin/sh} is dash, the launcher also drops variables whose names are not identifiers, such as {@code a.b}.
  */
 final class LauncherChild {
     /** The system property in which the parent passes process ids and the pipes' descriptors, separated by commas. */

@@ -26,6 +26,8 @@ import java.util.function.LongSupplier;
  * </ul>
  *
  * <p>Thread-safe. Checks read the free space, so they run on threads that may wait for the disk.
+ *
+ * <p>The free space is that of the whole file system, so these thresholds ignore file system quotas.
  */
 public final class DiskBudget {
     private static final int LOG_SPACE_DIVISOR = 4;

@@ -10,6 +10,8 @@ import java.util.List;
  *
  * <p>A live holder that loses the lock may fail its transaction, so a holder is removed only if it is known to be
  * dead. A waiter loses just its place in the queue, so it is removed if it is unresponsive when it gets the lock.
+ *
+ * <p>A firewall that rejects the holder's connections makes the holder look dead, so the lock moves on then too.
  */
 public final class DeadOwners {
     private DeadOwners() {}

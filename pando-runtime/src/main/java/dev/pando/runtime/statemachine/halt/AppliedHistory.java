@@ -30,6 +30,9 @@ import java.util.TreeMap;
  *       machine halts, and durably removes it before that state machine applies a later entry.
  *   <li>The {@link Runs} that this member has seen of other members, because a run may leave no trace on its own disk.
  * </ul>
+ *
+ * <p>If a member has crashed before it halted, the operator must force the skip. That holds even if the crash came
+ * before the command was submitted, and the member returned afterwards.
  */
 public final class AppliedHistory {
     private static final long NO_CEILING = Long.MAX_VALUE;

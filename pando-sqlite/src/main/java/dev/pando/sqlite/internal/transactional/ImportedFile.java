@@ -55,7 +55,7 @@ final class ImportedFile {
     /**
      * Writes a copy with {@code auto_vacuum} if the file needs one, and returns whether the copy may replace the file.
      * A plain {@code VACUUM} renumbers rows. {@code VACUUM INTO} does not, but SQLite makes no promise of that, so this
-     * method compares the ranges of the row ids.
+     * method compares the ranges of the row ids. If SQLite cannot rewrite a database, its file never shrinks.
      */
     private static boolean rewrite(Links links, Path file, Path copy) {
         Map<String, Range> rowIds;
