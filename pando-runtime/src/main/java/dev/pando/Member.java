@@ -190,8 +190,8 @@ public interface Member extends AutoCloseable {
 
     /**
      * Permanently deletes the segments of this member's raw log that have no entry after an index. The future fails with
-     * {@link NotDoneException} if the index is not committed, the log has state machines, the snapshot holds events from
-     * {@link Log#compact}, or the disk is full.
+     * {@link NotDoneException} if the index is not committed, the log has state machines or a projection, the snapshot
+     * holds events from {@link Log#compact}, or the disk is full.
      *
      * @throws IllegalArgumentException if the index is below 1
      */

@@ -194,6 +194,21 @@ final class ProjectionTest {
     }
 
     @Test
+    void entriesThatNoSnapshotCoversYetCannotBeDiscarded() {
+        try (Member member = small().start(ADDRESS);
+                PandoClient client = PandoClient.connect(member.self().address())) {
+            member.log().project(Indexes::new);
+            long last = append(member, 1, 1);
+
+            assertThatThrownBy(() -> client.compact(member.self(), last))
+                    .isInstanceOf(NotDoneException.class)
+                    .hasMessageContaining("Projection.compact()");
+            assertThat(member.log().firstIndex()).isEqualTo(1);
+            assertThat(member.log().snapshot()).isEmpty();
+        }
+    }
+
+    @Test
     void aThreadThatCannotBeCreatedFailsOnlyTheCall() {
         AtomicBoolean isExhausted = new AtomicBoolean();
         RaftOptions options = small().threadFactory(task -> isExhausted.get() ? null : new Thread(task));

@@ -368,6 +368,7 @@ public final class LocalLog implements Log {
             }
             LocalProjection<S> projection = new LocalProjection<>(node, this, sync, loops, factory);
             latestProjection = projection;
+            components.compactions.protectProjection();
             projection.start();
             return projection;
         }

@@ -27,6 +27,9 @@ public final class CompactionRequests {
     private final LogRetention retention;
     private final PressureCompaction.@Nullable Machines snapshotter;
 
+    /** Whether the application has built a projection from this log since the member started. Set by any thread. */
+    private volatile boolean hasProjection;
+
     /** @param snapshotter null if the member has no state machines and is not a witness */
     public CompactionRequests(
             NodeContext node,
@@ -41,6 +44,11 @@ public final class CompactionRequests {
         this.compactor = compactor;
         this.retention = retention;
         this.snapshotter = snapshotter;
+    }
+
+    /** Rejects all further requests that would delete entries without saving the projection's state. */
+    public void protectProjection() {
+        hasProjection = true;
     }
 
     public void fromClient(Connection connection, Packet.Compact request) {
@@ -77,6 +85,11 @@ public final class CompactionRequests {
                     result,
                     "This member lacks the cluster's state machines. Register them"
                             + " (in the CLI, --map, --locks, --queue or --counter).");
+        } else if (hasProjection) {
+            reject(
+                    result,
+                    "This log holds the application's state, which a projection builds from it. Deleting entries would"
+                            + " lose that state. Call Projection.compact() instead, which saves it first.");
         } else if (upTo == CompactionIndex.NONE) {
             reject(
                     result,
