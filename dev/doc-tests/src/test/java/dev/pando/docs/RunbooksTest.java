@@ -105,6 +105,7 @@ final class RunbooksTest {
     void theArchivesReadmeStartsAMapAndUsesIt() throws IOException {
         List<String> commands = Files.readAllLines(Documentation.ROOT.resolve("deploy/archive/README.md")).stream()
                 .filter(line -> line.startsWith("bin/pando ") && line.contains("a,b,c"))
+                .map(line -> line.replaceFirst(" +#.*", ""))
                 .toList();
         assertThat(commands).hasSize(3).first().asString().contains(" --map ");
 
