@@ -343,7 +343,8 @@ public interface Member extends AutoCloseable {
      * <p>The member cannot be resumed afterwards. A {@link RaftOptions#join} from the same directory joins as a new
      * member. It first moves the old data to {@code before-rejoin} in that directory, replacing any earlier copy. A
      * member that an operator has removed or asked to leave stays out until its directory is emptied, and so does a
-     * member with a {@link RaftOptions#logStore}.
+     * member with a {@link RaftOptions#logStore}. If the member requests its removal before it learns of an operator's,
+     * it counts as having left by itself.
      *
      * @throws NotDoneException if this member is the last voter, which can only be closed
      * @throws OutcomeUnknownException if no leader responds within {@link RaftOptions#joinTimeout}, or the thread is

@@ -296,7 +296,9 @@ public final class MembershipLifecycle {
             return;
         }
         hasLeft = true;
-        resources.identity().removed(/* mayRejoin= */ !isLeaveRequestedByOperator);
+        // A removal that commits before this member has requested it is another caller's.
+        boolean mayRejoin = hasAskedToLeave && !isLeaveRequestedByOperator;
+        resources.identity().removed(mayRejoin);
         CompletableFuture<Void> future = leaving == null ? new CompletableFuture<>() : leaving.future();
         resources.loops().callbacks.execute(() -> {
             future.complete(null);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Appended;
+import dev.pando.InvalidDataException;
 import dev.pando.NoLeaderException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
@@ -12,6 +13,7 @@ import dev.pando.RemovedException;
 import dev.pando.core.membership.Change;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Reconfiguration;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.transport.Packet;
 import java.util.List;
@@ -179,5 +181,24 @@ final class RemovalTest {
                 .isInstanceOf(NotDoneException.class)
                 .hasMessage("The append was not sent: it will not be committed. The member is leaving its cluster.");
         assertThat(left).isNotDone();
+    }
+
+    @Test
+    void memberThatIsRemovedBeforeItRequestsItsOwnRemovalStaysOut() {
+        SimulatedMachine removed = others.get(0);
+        LocalMember member = SimulatedCluster.member(removed);
+        cluster.network().cut(removed.host(), leader.host());
+        CompletableFuture<Appended> pending = SimulatedCluster.append(removed, "delays the leave");
+        cluster.runFor(10);
+        CompletableFuture<Void> left = member.leaveAsync();
+        cluster.await(SimulatedCluster.member(leader).removeAsync(member.self().id()));
+        cluster.await(left);
+        assertThat(pending).isCompletedExceptionally();
+        cluster.network().healAll();
+        removed.kill();
+
+        assertThat(removed.start(MemberBootstrap.Intent.JOIN, List.of(leader.address())))
+                .isInstanceOf(InvalidDataException.class)
+                .hasMessageEndingWith("Join as a new member with an empty data directory.");
     }
 }
