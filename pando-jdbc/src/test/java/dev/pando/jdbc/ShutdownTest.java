@@ -4,6 +4,7 @@ import static dev.pando.jdbc.Sql.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.Member;
+import dev.pando.Raft;
 import dev.pando.jdbc.internal.member.DriverUrl;
 import dev.pando.jdbc.internal.member.EmbeddedMember;
 import dev.pando.testsupport.ChildJvm;
@@ -36,9 +37,13 @@ final class ShutdownTest {
     }
 
     private void runChild(String scenario) throws IOException, InterruptedException {
+        runChild(Child.class, url(), scenario);
+    }
+
+    private void runChild(Class<?> main, String url, String argument) throws IOException, InterruptedException {
         String classPath = ChildJvm.CLASS_PATH + ":" + System.getProperty("jdk.module.path", "");
-        List<String> command = List.of(
-                ChildJvm.JAVA, "-XX:TieredStopAtLevel=1", "-cp", classPath, Child.class.getName(), url(), scenario);
+        List<String> command =
+                List.of(ChildJvm.JAVA, "-XX:TieredStopAtLevel=1", "-cp", classPath, main.getName(), url, argument);
         Process child = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(dir.resolve("output").toFile())
@@ -70,6 +75,43 @@ final class ShutdownTest {
 
         try (Stream<Path> files = Files.walk(dir)) {
             assertThat(files).anyMatch(file -> file.endsWith("pando-clean-stop"));
+        }
+    }
+
+    @Test
+    void connectionOfAHookDoesNotRejoinAMemberThatHasLeft() throws Exception {
+        String seedUrl = url() + "&listen=127.0.0.1:0&found";
+        Member seed = PandoDriver.start(seedUrl, Raft.options());
+        try {
+            String join = "?listen=127.0.0.1:0&join=" + seed.self().address();
+            runChild(LeavingChild.class, "jdbc:pando:" + dir.resolve("leaving") + join, CREATE);
+
+            assertThat(seed.roster().voters()).containsExactly(seed.self());
+            assertThat(dir.resolve("output")).content().contains("has stopped");
+        } finally {
+            PandoDriver.stop(seedUrl);
+        }
+    }
+
+    /** Leaves the cluster, and runs a statement once the driver's shutdown hook has dropped the member. */
+    static final class LeavingChild {
+        private LeavingChild() {}
+
+        public static void main(String[] arguments) {
+            String url = arguments[0];
+            PandoDriver.start(url, Raft.options()).leave();
+            EmbeddedMember embedded = EmbeddedMember.of(DriverUrl.parse(url, new Properties()));
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                while (embedded.member() != null) {
+                    Thread.yield();
+                }
+                try {
+                    Child.run(url, arguments[1]);
+                } catch (SQLException e) {
+                    throw new IllegalStateException(e);
+                }
+            }));
+            System.exit(0);
         }
     }
 

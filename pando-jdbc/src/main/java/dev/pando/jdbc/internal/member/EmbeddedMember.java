@@ -119,7 +119,8 @@ public final class EmbeddedMember {
         mutex.lockInterruptibly();
         try {
             current = running;
-            if (stoppedAtExit != null) {
+            // A member that has left would join again, and remain a dead voter once the JVM has ended.
+            if (stoppedAtExit != null && !MemberOptions.holdsMemberThatLeft(url.directory())) {
                 current = restart(stoppedAtExit.launch);
             }
             if (isOwned && (current == null || current.member.closed().isDone())) {

@@ -12,6 +12,7 @@ import dev.pando.runtime.bootstrap.InitialFile;
 import dev.pando.runtime.bootstrap.NoNetwork;
 import dev.pando.runtime.bootstrap.PeerLauncher;
 import dev.pando.storage.directory.DataDirectory;
+import dev.pando.storage.directory.Identity;
 import dev.pando.transport.Address;
 import dev.pando.transport.tls.TlsDirectory;
 import java.io.IOException;
@@ -236,6 +237,17 @@ final class MemberOptions {
         try {
             return Files.isDirectory(directory)
                     && DataDirectory.holdsMember(Raft.options().disk(), directory);
+        } catch (IOException e) {
+            throw new UncheckedIOException("Could not read the data directory " + directory + ".", e);
+        }
+    }
+
+    /** Returns whether a join from this directory would replace its member by a new one. */
+    static boolean holdsMemberThatLeft(Path directory) {
+        try {
+            return DataDirectory.identityIn(Raft.options().disk(), directory)
+                    .filter(Identity::mayRejoin)
+                    .isPresent();
         } catch (IOException e) {
             throw new UncheckedIOException("Could not read the data directory " + directory + ".", e);
         }
