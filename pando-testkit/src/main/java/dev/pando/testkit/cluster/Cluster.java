@@ -472,7 +472,8 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
         }
         leaves(machine);
         expelled.remove(machine); // its own request now decides whether it is leaving, not a removal by another member
-        member.leaveAsync().whenComplete((done, failure) -> {
+        // A machine restarts with a join, which would bring back a member that had left by itself.
+        member.leaveForOperator().whenComplete((done, failure) -> {
             if (failure == null) {
                 left(machine);
             } else if (memberships.get(machine) == MembershipStatus.LEAVING && machine.member() == member) {
