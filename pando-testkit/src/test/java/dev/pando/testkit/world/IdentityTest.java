@@ -15,8 +15,8 @@ final class IdentityTest {
     private final SimulatedMachine last = cluster.machines().get(2);
 
     @Test
-    void s9_memberThatLeftCannotRejoinWithItsOldData() {
-        cluster.await(SimulatedCluster.member(last).leaveAsync());
+    void s9_memberThatWasAskedToLeaveCannotRejoinWithItsOldData() {
+        cluster.await(SimulatedCluster.member(last).leaveForOperator());
         last.kill();
         assertThat(last.start(MemberBootstrap.Intent.JOIN, List.of(first.address())))
                 .isInstanceOf(InvalidDataException.class)
