@@ -131,6 +131,7 @@ public interface Groups {
     /**
      * Moves all voters off a host, which may be dead, and removes its other replicas. Unlike {@link #rebalance}, it
      * leaves the other hosts' replicas where they are. The host receives no replicas until {@link #undrain} is called.
+     * A drain skips a group that is lost.
      *
      * @throws NotDoneException if too few hosts would remain, in which case nothing has changed; or if some groups
      *     cannot be moved, for example because they have no leader, in which case the others were moved
@@ -200,7 +201,7 @@ public interface Groups {
     /**
      * Gives a name to one of its clusters: an orphan, one of several in conflict, or one in a host's trash. The name's
      * other clusters become orphans, which stop and keep their data. Clients no longer see the writes that only those
-     * have, and must open the group again.
+     * have, and must open the group again. A host that is down learns of the choice when it returns.
      *
      * @throws UnknownGroupException if no host that responds has a replica of that cluster
      * @throws NotDoneException if another caller has changed the name's owner meanwhile; nothing has changed

@@ -257,7 +257,8 @@ public final class RaftOptions {
     /**
      * Lets a stopped member's directory start again after it was refused as a duplicate. First stop the process that
      * runs on the other copy, and never start that copy again. Call this once, at an operator's request: an application
-     * that calls it before each start can lose acknowledged writes.
+     * that calls it before each start can lose acknowledged writes. The call ends only the present refusal, and does
+     * not prevent another.
      *
      * @return whether the directory had been refused; if not, nothing has changed
      * @throws IllegalStateException if {@link #dataDir} is not set
@@ -467,6 +468,9 @@ public final class RaftOptions {
      * default 1 s. The heartbeat interval is one tenth of this. It can change in a rolling restart: while the members'
      * values differ, followers wait for the longest. All hosts must use the same value, so stop them all to change it.
      * If the leader's process ends and its connections close, an election starts without this wait.
+     *
+     * <p>A member that restarts with a shorter timeout keeps the previous one for that long, because a leader may still
+     * hold a lease. That also delays the first election after you have stopped all members.
      */
     public RaftOptions electionTimeout(Duration timeout) {
         long ms = TimeUnit.MILLISECONDS.convert(Objects.requireNonNull(timeout, "timeout"));
@@ -476,7 +480,9 @@ public final class RaftOptions {
 
     /**
      * Sets the maximum payload size of the calls made through this member: 1 byte to 64 MiB, default 1 MiB. It can
-     * change in a rolling restart, because a member replicates and serves entries of any size.
+     * change in a rolling restart, because a member replicates and serves entries of any size. A query or result may be
+     * 4 MiB larger than the highest limit that this member has ever had, or has seen on another member since it
+     * started.
      */
     public RaftOptions maxEntryBytes(int bytes) {
         require(

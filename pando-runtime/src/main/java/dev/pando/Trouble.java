@@ -39,7 +39,10 @@ public record Trouble(
         HOST_FENCED,
         /** The metadata group has no quorum, so groups cannot be changed, or it has split into several quorums. */
         NO_METADATA_QUORUM,
-        /** Several clusters have one name, and no record decides between them. */
+        /**
+         * Several clusters have one name, and no record decides between them. That happens if two hosts each started
+         * the group before they formed a fleet, or if two merged fleets both had the name.
+         */
         GROUP_CONFLICT,
         /** A recovered group does not serve until the metadata group gives it the name. */
         RECOVERY_PENDING,

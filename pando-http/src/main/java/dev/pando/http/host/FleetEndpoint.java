@@ -17,6 +17,8 @@ import java.util.function.LongSupplier;
  * Serves {@code GET /fleet}, the overview of all hosts that manage their groups together (a {@link dev.pando.Fleet}).
  * Operators need it most during an outage, so it responds even if the other hosts do not, and needs no quorum.
  * Thread-safe.
+ *
+ * <p>A host that is in no fleet finds other hosts only through the groups that it shares with them.
  */
 final class FleetEndpoint {
     /** How long a request waits for the other hosts. This is well below the web console's own timeout. */

@@ -39,7 +39,10 @@ import org.jspecify.annotations.Nullable;
  * <p>The handshakes are enough if all belong to one cluster. Otherwise a second sweep requests the members' statuses.
  */
 public final class ClusterChoice {
-    /** How long an unresponsive address delays the choice, at least. */
+    /**
+     * How long an unresponsive address delays the choice, at least. If no member of a successor responds within the
+     * timeout, the caller uses the predecessor.
+     */
     private static final long MIN_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final long MAX_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);

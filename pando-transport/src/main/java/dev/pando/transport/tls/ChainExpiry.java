@@ -38,7 +38,10 @@ public record ChainExpiry(String subject, long epochMs) {
                 earliest.getSubjectX500Principal().toString(), endOf(earliest).toEpochMilli());
     }
 
-    /** Returns the expiry of this side's chain, including its CA. Java ignores a root's dates, but curl does not. */
+    /**
+     * Returns the expiry of this side's chain, including its CA. Java ignores a root's dates, but curl does not.
+     * Trusted CAs outside that chain do not count.
+     */
     static ChainExpiry ofOwn(X509Certificate[] chain, List<X509Certificate> trusted) {
         return of(Issuers.verifiedPathOf(chain, trusted).toArray(Certificate[]::new), Instant.MIN);
     }
