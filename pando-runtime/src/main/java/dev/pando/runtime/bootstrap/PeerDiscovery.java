@@ -487,7 +487,7 @@ public final class PeerDiscovery {
                     ? claimed
                     : "All peers have responded as empty, and "
                             + firstFullPeer()
-                            + " is to bootstrap unless a running cluster dials one of them.";
+                            + " will bootstrap the cluster, unless an existing cluster contacts one of them.";
         }
         return (claimed == null ? "" : claimed + " ")
                 + describeWait()

@@ -113,8 +113,8 @@ public final class PeerLauncher {
         }
         if (restore != null && intent == Intent.RESUME) {
             log.warn(
-                    "The backup {} is not restored, because this member has data. To restore it, move the data"
-                            + " directories of all peers away. They may hold later writes than the backup.",
+                    "The backup {} is not restored, because this member has data, and you can remove that option. Only"
+                            + " if you want to give up all later writes, move the data directories of all peers away.",
                     restore.file());
         }
         return launcher.start(discovered.startIntent(), discovered.via(), Long.MAX_VALUE);

@@ -24,12 +24,14 @@ public final class PolicyRequirement {
         return server.mode() == AccessStatus.Mode.OFF && !options.allowsNoPolicy();
     }
 
-    /** Warns that a restore may have opened protected data. A server without TLS rarely has a policy to forget. */
+    /**
+     * Warns that a restore may have opened protected data, because a backup by release 0.7 or older does not record
+     * whether its cluster had a policy. A server without TLS rarely has a policy to forget.
+     */
     public static void warnOfOpenRestore(AccessStatus server, NodeOptions options, Notices log) {
         if (options.tls() != null && isOmitted(server, options)) {
-            log.warn("This server has no access policy, so every client with a trusted certificate has all rights. A"
-                    + " backup by Pando 0.7 or older does not record whether its cluster had a policy. If it had one,"
-                    + " restart every server with accessFile() (--access-file) or authorizer().");
+            log.warn("This server has no access policy, so every client with a trusted certificate has all rights. If"
+                    + " that is not intended, restart every server with accessFile() (--access-file) or authorizer().");
         }
     }
 }

@@ -145,7 +145,7 @@ public record TlsDirectory(Path path) {
                 .filter(Files::isDirectory)
                 .map(holder -> "did you mean " + holder + "?")
                 .findFirst()
-                .orElse("create it with `pando certs`, and copy it here");
+                .orElse("create it with `pando certs`, and copy the right directory from pando-tls-holders here");
         return "The TLS path " + path + " is not a directory; " + advice;
     }
 
