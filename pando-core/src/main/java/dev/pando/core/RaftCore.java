@@ -97,7 +97,12 @@ public final class RaftCore {
         return new RaftCore(state.copyWithTimerStarted(randomSeed));
     }
 
-    /** Supplies the monotonic time of the next events. It determines only replicated time: timeouts count ticks. */
+    /**
+     * Supplies the monotonic time of the next events. It determines only replicated time: timeouts count ticks.
+     *
+     * <p>A long pause advances replicated time in full. Holders measure their leases on their own clocks, and have
+     * given them up by then.
+     */
     public void setClock(long nowNanos) {
         state.clockNanos = nowNanos;
     }

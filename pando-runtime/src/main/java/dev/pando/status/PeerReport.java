@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>To add a field, declare it below. Its comment says what its absence means. The previous release leaves the field
  * out, so that meaning must be safe. A released name never changes.
+ *
+ * <p>In a name, a state machine's id is decimal, a member's id has 32 hexadecimal digits, and a run is hexadecimal
+ * without leading zeros. A flag is 1 or absent.
  */
 public final class PeerReport {
     /** By name. Filled by the declarations below. */

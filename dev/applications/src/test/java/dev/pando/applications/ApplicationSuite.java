@@ -42,6 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>Each test gets a new cluster of three members with some data. It fails on a wrong value, a failed call or an
  * {@linkplain Alarms alarm}. Afterwards, every member must hold exactly the acknowledged commands.
+ *
+ * <p>To add an application, copy {@code HeapLedger}, and add a subclass like {@code H2Test}.
  */
 @Tag("real-clock")
 @Timeout(600)

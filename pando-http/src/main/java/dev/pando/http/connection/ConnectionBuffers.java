@@ -10,6 +10,8 @@ import org.eclipse.jetty.server.HttpConnectionFactory;
  * <p>Jetty rejects a malformed request on a second thread, which then reads from the connection while the first thread
  * may still be parsing. One of the threads can release the input buffer while the other still uses it. A pool would
  * give that buffer to another connection, and so corrupt the request of a different client.
+ *
+ * <p>Jetty can also release a TLS buffer while a pending write still refers to it.
  */
 public final class ConnectionBuffers {
     /** Allocates a new buffer each time, and leaves released buffers to the garbage collector. */

@@ -254,6 +254,9 @@ final class Claims {
     /**
      * Returns whether a cluster cannot regain a quorum without the hosts that the operator has given up. Returns false
      * if the recovered member has left the cluster or still runs in it, because the recovery then used outdated data.
+     *
+     * <p>A group that can still work must not be deposed. A voter that is merely down therefore counts towards the
+     * quorum, unless its host was given up. A running voter always counts.
      */
     private static boolean hasLostQuorum(GroupView owner, ReplicaView recovered, Succession succession, Survey survey) {
         int voters = 0;

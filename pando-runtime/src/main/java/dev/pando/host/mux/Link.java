@@ -16,7 +16,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** An open connection to a host or from a client, and the channels on it. Thread-safe. */
+/**
+ * An open connection to a host or from a client, and the channels on it. Thread-safe.
+ *
+ * <p>A channel's number is never reused, so a late frame of a closed channel cannot reach a newer one.
+ */
 final class Link {
     static final int MAX_HOST_CHANNELS = 1 << 18;
     static final int MAX_CLIENT_CHANNELS = ClientShare.MAX_CHANNELS;

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs each remote operation once, however often it is retried, and limits how many run at a time. Runs on the admin
  * loop.
+ *
+ * <p>A restart of the host clears this table. A client that notices a restart therefore does not retry, and reports an
+ * unknown outcome.
  */
 final class OperationTable {
     static final int MAX_RUNNING = 64;

@@ -5,6 +5,10 @@ import java.nio.ByteBuffer;
 /**
  * The payload of a timer entry that records the checksum of a state machine's migrations, from protocol level 5 on.
  * Other timer entries have no payload.
+ *
+ * <p>The leader appends the checksum only after its own migration has succeeded. If the version's activation held the
+ * checksum, a failed migration could not be corrected. A checkpoint after each migration would be slow for a large
+ * database, and would not protect a member that replays the log.
  */
 public record MigrationRecord(long checksum) {
     public byte[] encode() {

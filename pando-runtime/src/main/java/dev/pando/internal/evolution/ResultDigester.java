@@ -9,6 +9,10 @@ import dev.pando.internal.format.Checksums;
  * have, so the key of that field decides with which members it is compared.
  *
  * <p>A recipe has the same encoding on every member, so it needs no fields. Not thread-safe.
+ *
+ * <p>A false divergence during an upgrade would halt correct members, and a missed one would let a faulty release
+ * spread. Pando cannot tell reliably whether two members run the same code, so only the codec and the declared version
+ * decide what is compared.
  */
 public final class ResultDigester {
     /** The checksum of any rejected command. The reason is prose, which may vary by locale or version. */

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * process. It numbers their payloads, sends them to the leader, retries them whenever they may have been lost, and
  * completes them when this member has applied them. Each start of the member has a new session, opened on first use.
  * Runs on the node's loop.
+ *
+ * <p>The leader does not confirm these appends, because its response would be a second source of truth beside the log.
  */
 public final class MemberSession {
     private static final int MAX_PACKET_BYTES = 512 << 10;

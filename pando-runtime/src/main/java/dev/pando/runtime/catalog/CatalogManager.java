@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * member has registered it, and withdraws one that was never used when a member comes back without it. At protocol
  * level 1 there is no catalog; the leader derives the first one from its log and snapshot. Runs on the node's event
  * loop.
+ *
+ * <p>A witness has no state machines, so it changes neither the catalog nor a version while it leads.
  */
 public final class CatalogManager implements ProtocolLevelManager.Catalog {
     private final NodeContext node;

@@ -12,6 +12,9 @@ import java.util.List;
  * <p>A packet has the state machine's name, and rows of three numbers. Each checkpoint has one row. The sums of its
  * fields follow in rows with index 0, and the keys of those sums precede the first checkpoint in the same way.
  *
+ * <p>Such a row holds two values, and an odd count is padded with 0. A long report takes several packets, each of which
+ * repeats the keys.
+ *
  * @param keys the keys of the {@link FieldSums}; empty for a recipe
  */
 @SuppressWarnings("ArrayRecordComponent") // the array is never modified

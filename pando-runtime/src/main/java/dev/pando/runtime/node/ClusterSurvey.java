@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * Works out the state of each member, whether the cluster can commit, and how many voters it can spare. A leader
  * combines its replication progress with what the followers report. A follower relies on its leader's report. Runs on
  * the node's event loop.
+ *
+ * <p>With witnesses, the cluster still needs a full voter. The number of spare voters is therefore at most the number
+ * of reliable full voters minus one.
  */
 final class ClusterSurvey {
 

@@ -13,6 +13,8 @@ import java.util.function.LongSupplier;
  * {@code NOOP} that names the state machine) when the deadline is reached. Until then it appends a plain {@code NOOP}
  * now and then, because the next leader continues from the time of the last entry. Without a deadline it appends
  * nothing. Runs on the node's event loop.
+ *
+ * <p>A timer entry names only one state machine, so that skipping the entry affects no other.
  */
 public final class TimerScheduler {
     /** A leader change delays a deadline by at most this fraction of the remaining time, apart from the election. */

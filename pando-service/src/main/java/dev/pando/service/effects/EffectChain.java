@@ -8,6 +8,9 @@ import java.util.zip.CRC32C;
  * An effect is valid only on the state that its handler saw, so each names its predecessor. This class writes and
  * checks those links. An effect's id is its number, modulo 2^32, followed by its CRC-32C. Used on the state machine
  * thread.
+ *
+ * <p>If an operator skips an effect, the later commands of its batch fail. A later batch that was built on the skipped
+ * effect halts the state machine again, and needs a skip of its own.
  */
 public final class EffectChain {
     /** Follows the forms of a service's requests, so that no command is mistaken for an effect. */

@@ -13,6 +13,9 @@ import java.util.stream.IntStream;
  * Checks the stored entries of one table's indexes against this release's functions. A function has no identity that
  * could be recorded, and a sample would miss a change that affects few rows. So the checker reads all rows once, and
  * then each row that is applied. Used on the state machine thread.
+ *
+ * <p>The member stays ready while an index differs. Otherwise a rollout would stop at its first member, because the old
+ * leader never builds the new index.
  */
 final class IndexChecker<K, V> {
     private final TableCodec<K, V> codec;

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Builds what a restore of the state's snapshot would build, without writing one. The trial calls the same constructors
  * and fills the same collections. To save memory, its copy shares immutable values and byte arrays with the state. The
  * trial never changes the state. Not thread-safe.
+ *
+ * <p>A restore depends on the application's constructors and comparators, so no list of rules could replace the trial.
  */
 final class TrialRestore extends Restore {
     /** Keeps the recursion of a restore within any stack, and the JSON within Jackson's limit of 1,000 levels. */

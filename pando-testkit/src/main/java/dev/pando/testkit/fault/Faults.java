@@ -18,6 +18,9 @@ import java.util.function.Supplier;
 /**
  * Injects the planned faults, counts those that were injected, and heals them all at the end of the run. Process,
  * network and I/O faults are the same for a cluster and for hosts; a subclass adds the others.
+ *
+ * <p>To add a fault, append it to {@code FaultKind}, and check {@code FaultKind.canOccur}. Inject and heal it here or
+ * in a subclass. {@code PlanGenerator} then schedules it automatically.
  */
 public abstract class Faults {
     private static final int RESTART_PER_MILLE = 150;

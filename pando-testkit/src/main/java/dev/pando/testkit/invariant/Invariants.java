@@ -5,7 +5,11 @@ import dev.pando.testkit.history.Observer;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** The list of all invariants. */
+/**
+ * The list of all invariants.
+ *
+ * <p>To add one, write a class in this package and list it here.
+ */
 public final class Invariants {
     private Invariants() {}
 

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Guards the cost of entries with counts that do not depend on the host or its load. One run detects extra work that a
  * benchmark could distinguish from noise only after many.
+ *
+ * <p>The counts do not cover {@code ThreadEventLoop}, TCP, segment preallocation or elapsed time.
  */
 @Tag("extended")
 final class GuardTest {

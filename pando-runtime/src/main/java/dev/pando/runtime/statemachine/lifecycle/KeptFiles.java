@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * Keeps the directory of a state machine {@linkplain Evaluator#hasCostlyReplay whose replay is costly} over a clean
  * stop, and decides whether the next start may use it. The files only save time: whenever there is a doubt, the member
  * starts from its checkpoint. Runs on the state machine loop.
+ *
+ * <p>The member writes the record of a clean stop once the files are durable, and durably deletes that record before it
+ * opens them again.
  */
 final class KeptFiles {
     private static final long NO_TERM = -1;

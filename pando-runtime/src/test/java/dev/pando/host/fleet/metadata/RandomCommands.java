@@ -26,6 +26,8 @@ import java.util.stream.Stream;
  *
  * <p>The parameter {@code own} is the state of the fleet that will receive the command. The numbers in {@code oneIn}
  * and in the switches only set how often each case occurs.
+ *
+ * <p>When you add a command to a fleet's metadata, generate it here too.
  */
 final class RandomCommands {
     /** Fleets have the ids from 1 to this number. A test need not run all of them. */

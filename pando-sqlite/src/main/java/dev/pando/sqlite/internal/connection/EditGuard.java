@@ -25,6 +25,9 @@ import java.util.function.Supplier;
  * write that restores the modification time, happens during a move, or changes pages inside the {@code -wal} file.
  * Truncating the mapped {@code -shm} file can crash the process. A file that was edited while the member was stopped is
  * ignored at the next start.
+ *
+ * <p>An exclusive file lock would also shut out readers, and the process would lose it by closing any other descriptor
+ * of the file.
  */
 final class EditGuard {
     /** Schedules the next check on the JDK's shared timer thread, so that an idle store also notices an edit. */
