@@ -9,6 +9,8 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * Applies back-pressure by limiting the bytes of pending appends. An append of any size is admitted when nothing else
  * is pending. Releasing happens for every append, so it takes no lock unless a caller is waiting. Thread-safe.
+ *
+ * <p>At the limit, blocking calls wait, and are admitted before asynchronous calls: see {@link #hasWaiters}.
  */
 public final class PendingBytesLimiter {
     private final long maxBytes;
