@@ -234,7 +234,8 @@ public interface Member extends AutoCloseable {
     Readiness readiness();
 
     /**
-     * Waits until this member is {@linkplain #readiness ready}.
+     * Waits until this member is {@linkplain #readiness ready}. The timeout restarts whenever the member advances in
+     * applying a long transaction of the JDBC driver.
      *
      * @throws NotDoneException if the member is not ready in time. The message gives the reason, and the member keeps
      *     running

@@ -31,6 +31,7 @@ final class MapStore implements EffectStore<Map<String, Long>, Map<String, Long>
     private final TreeMap<String, byte[]> records;
     private Map<String, Long> applied;
     private Map<String, Long> evaluated;
+    long progress;
 
     record Data(Map<String, Long> counters, Map<String, byte[]> records) {}
 
@@ -162,4 +163,9 @@ final class MapStore implements EffectStore<Map<String, Long>, Map<String, Long>
 
     @Override
     public void close() {}
+
+    @Override
+    public long progress() {
+        return progress;
+    }
 }

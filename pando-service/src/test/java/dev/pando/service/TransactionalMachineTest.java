@@ -85,6 +85,13 @@ final class TransactionalMachineTest {
     }
 
     @Test
+    void progressIsThatOfTheStore() {
+        store.progress = 7;
+
+        assertThat(machine.progress()).isEqualTo(7);
+    }
+
+    @Test
     void handlersSeeEarlierOnesButTheStateChangesOnlyWhenEffectsAreApplied() {
         List<byte[]> effects = evaluate(app.increment("a"), app.increment("a"));
         assertThat(store.counters()).isEmpty();

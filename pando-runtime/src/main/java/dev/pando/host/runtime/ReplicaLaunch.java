@@ -163,11 +163,20 @@ final class ReplicaLaunch {
         if (member == null) {
             return;
         }
-        after(timeoutMs(), () -> {
-            if (!started.ready().isDone()) { // this loop may have waited for its turn while other replicas started
-                giveUp(started.member(), timeout(started.member()));
-            }
-        });
+        after(timeoutMs(), () -> onTimeout(started));
+    }
+
+    private void onTimeout(MemberBootstrap.Started started) {
+        if (started.ready().isDone()) {
+            return; // this loop may have waited for its turn while other replicas started
+        }
+        long extensionNanos = started.member().extensionNanos(TimeUnit.MILLISECONDS.toNanos(timeoutMs()));
+        long extensionMs = TimeUnit.NANOSECONDS.toMillis(extensionNanos);
+        if (extensionMs > 0) {
+            after(extensionMs, () -> onTimeout(started));
+        } else {
+            giveUp(started.member(), timeout(started.member()));
+        }
     }
 
     private void awaitAdmission(MemberBootstrap.Started started) {

@@ -95,10 +95,16 @@ final class PoolThread implements Runnable {
         boolean runsApplication = running.application() != null;
         if (runsApplication && !isWatched) {
             isWatched = true;
-            StallWatchdog.SHARED.watch(tasks, this::stalled);
+            StallWatchdog.Reporter reporter = this::stalled;
+            StallWatchdog.SHARED.watch(tasks, reporter.withProgress(this::progress));
         }
         Thread.interrupted(); // one loop's interrupt must not fail another's blocking calls
         return running.runTurn(turnStartNanos, runsApplication ? tasks : null);
+    }
+
+    private long progress() {
+        ApplicationLoop application = application();
+        return application == null ? 0 : application.stalls().progress();
     }
 
     private void stalled(String message, Throwable stack) {

@@ -8,6 +8,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,26 @@ public final class StallWatchdog {
     public interface Reporter {
         /** @param stack has the stack trace of the stalled thread */
         void stalled(String message, Throwable stack);
+
+        /** Returns a number that changes while a long task advances. Such a task is not stalled. */
+        default long progress() {
+            return 0;
+        }
+
+        /** Returns a reporter that logs like this one, and takes its {@link #progress} from a source. */
+        default Reporter withProgress(LongSupplier source) {
+            return new Reporter() {
+                @Override
+                public void stalled(String message, Throwable stack) {
+                    Reporter.this.stalled(message, stack);
+                }
+
+                @Override
+                public long progress() {
+                    return source.getAsLong();
+                }
+            };
+        }
     }
 
     /** @param sampler starts running its argument periodically, and returns the action that stops doing so */
@@ -118,6 +139,7 @@ public final class StallWatchdog {
         private final Reporter reporter;
         private @Nullable Thread thread;
         private long task;
+        private long progress;
         private long samples;
         private boolean isReported;
 
@@ -127,8 +149,10 @@ public final class StallWatchdog {
         }
 
         void sample() {
+            long previousProgress = progress;
+            progress = reporter.progress();
             if (isSameTask()) {
-                samples++;
+                samples = progress == previousProgress ? samples + 1 : 0;
             } else {
                 thread = tasks.runner();
                 task = tasks.started();

@@ -47,6 +47,15 @@ public interface Evaluator<R> {
     }
 
     /**
+     * Returns a number that grows while this state machine does long work for the call that the state machine loop is
+     * in. The limits on that call, and on a start or join that waits for it, count from the number's last change. A
+     * handler's timeout does not. Called by any thread, also after {@code close}, and must neither block nor throw.
+     */
+    default long progress() {
+        return 0;
+    }
+
+    /**
      * Undoes the batch.
      *
      * @return the replicated time at which another batch is due even without a command, or {@code Long.MAX_VALUE}

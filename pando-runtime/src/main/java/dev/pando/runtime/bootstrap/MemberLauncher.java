@@ -362,9 +362,16 @@ public final class MemberLauncher implements AutoCloseable {
         if (Thread.currentThread().isInterrupted()) { // even if the member is ready: a file channel may be closed
             throw interrupted(new InterruptedException());
         }
+        CompletableFuture<?> ready = watch.guard(started.ready());
+        long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        long waitMs = timeoutMs;
+        while (waitMs > 0 && !ready.isDone()) {
+            Futures.awaitAtMost(ready, waitMs, MemberLauncher::interrupted);
+            waitMs = TimeUnit.NANOSECONDS.toMillis(started.member().extensionNanos(timeoutNanos));
+        }
         Futures.await(
-                watch.guard(started.ready()),
-                timeoutMs,
+                ready,
+                /* timeoutMs= */ 0,
                 () -> intent == MemberBootstrap.Intent.JOIN
                         ? new JoinException(
                                 "The member was not admitted to the cluster within " + timeoutMs + " ms. "

@@ -9,6 +9,7 @@ import dev.pando.internal.call.CallTracker;
 import dev.pando.internal.loop.ApplicationLoop;
 import dev.pando.internal.loop.ApplicationLoop.Work;
 import dev.pando.internal.loop.EventLoop;
+import dev.pando.internal.loop.StallWatchdog;
 import dev.pando.storage.directory.DataDirectory;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +64,7 @@ public final class MemberLoops {
     private volatile @Nullable EventLoop cancellations;
     private volatile @Nullable EventLoop access;
     private volatile @Nullable Owner owner;
+    private volatile LongSupplier machineProgress = () -> 0;
 
     /** Why the member stopped; null while it runs. */
     private volatile @Nullable RaftException stopReason;
@@ -130,6 +133,11 @@ public final class MemberLoops {
         if (withMachines) {
             watched(machines, Work.MACHINES);
         }
+    }
+
+    /** Sets the number whose change shows that a long task of the state machine loop is not stalled. */
+    public void watchMachineProgress(LongSupplier progress) {
+        machineProgress = progress;
     }
 
     /**
@@ -207,7 +215,11 @@ public final class MemberLoops {
     private EventLoop watched(EventLoop loop, Work work) {
         Owner attached = owner;
         if (attached != null) {
-            loop.runsApplicationCode(new ApplicationLoop(attached.member(), work, this::warn));
+            StallWatchdog.Reporter stalls = this::warn;
+            if (work == Work.MACHINES) {
+                stalls = stalls.withProgress(() -> machineProgress.getAsLong());
+            }
+            loop.runsApplicationCode(new ApplicationLoop(attached.member(), work, stalls));
         }
         return loop;
     }

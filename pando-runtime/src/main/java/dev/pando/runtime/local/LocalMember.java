@@ -334,7 +334,12 @@ public final class LocalMember implements Member, AccessControlled, AppliedBarri
     @Override
     public void awaitReady(Duration timeout) {
         loops.guard.check();
-        ReadinessWait.await(this::readiness, closer, Timeouts.toNanos(timeout));
+        ReadinessWait.await(this, closer, Timeouts.toNanos(timeout));
+    }
+
+    /** Returns how much longer to wait for this member after a timeout, because its state machines' work advances. */
+    public long extensionNanos(long timeoutNanos) {
+        return components.machines == null ? 0 : components.machines.stuck().extensionNanos(timeoutNanos);
     }
 
     @Override

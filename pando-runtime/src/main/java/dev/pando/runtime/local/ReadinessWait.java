@@ -5,7 +5,6 @@ import dev.pando.NotDoneException;
 import dev.pando.Readiness;
 import dev.pando.internal.Failures;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /**
  * Waits until a member is ready. Readiness depends on several loops, and no event marks its change. The caller's thread
@@ -17,17 +16,18 @@ final class ReadinessWait {
 
     private ReadinessWait() {}
 
-    static void await(Supplier<Readiness> source, MemberCloser closer, long timeoutNanos) {
+    static void await(LocalMember member, MemberCloser closer, long timeoutNanos) {
         long startNanos = System.nanoTime();
         long pollNanos = MIN_POLL_NANOS;
-        for (Readiness readiness = source.get(); !readiness.isReady(); readiness = source.get()) {
+        for (Readiness readiness = member.readiness(); !readiness.isReady(); readiness = member.readiness()) {
             if (readiness.state() == Readiness.State.STOPPED) {
                 throw Failures.closed("The member is not ready. " + readiness.reason(), closer.stopCause());
             }
             if (readiness.state() == Readiness.State.INCOMPATIBLE) {
                 throw new NotDoneException("The member is not ready. " + readiness.reason());
             }
-            long remainingNanos = timeoutNanos - (System.nanoTime() - startNanos);
+            long waitedNanos = System.nanoTime() - startNanos;
+            long remainingNanos = Math.max(timeoutNanos - waitedNanos, member.extensionNanos(timeoutNanos));
             if (remainingNanos <= 0) {
                 throw new NotDoneException("The member was not ready within "
                         + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms (" + readiness.state() + "). "

@@ -29,6 +29,13 @@ public final class CatchUpTracker {
         commitIndex = Long.MAX_VALUE;
     }
 
+    /** Makes the lag count from now, unless the member is behind already. */
+    public void excuseLag(long nowNanos) {
+        if (!isBehind) {
+            timedSinceNanos = nowNanos;
+        }
+    }
+
     /** @param committed the cluster's commit index, as far as this member knows */
     public void update(long applied, long committed, long nowNanos) {
         long lagNanos = nowNanos - timedSinceNanos;

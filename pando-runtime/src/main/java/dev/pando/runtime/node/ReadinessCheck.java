@@ -117,6 +117,9 @@ final class ReadinessCheck {
      */
     void update(String obstacle, boolean isChangingLeader) {
         Readiness readiness = checkNode(isChangingLeader ? "" : obstacle);
+        if (machines != null && machines.stuck().hasLongCallAdvanced()) {
+            catchUp.excuseLag(node.loop().nanoTime());
+        }
         if (readiness.isReady()) {
             catchUp.update(
                     applied(node.appliedIndex()),

@@ -124,6 +124,7 @@ public final class StateMachineRunner implements CommandResultSource, MachineHea
         this.history = new AppliedHistory(node, resources);
         this.halts = new HaltController(node, monitor, history);
         this.machines = new HostedMachines(resources, halts);
+        resources.loops().watchMachineProgress(machines::progress);
         this.indexWaiters = new AppliedIndexWaiters(machines);
         this.inspector = new MachineInspector(node.config().options().machines(), machines, halts, indexWaiters);
         this.resultWaiters = new ResultWaiters(machines, resources.loops().callbacks::executeHere);

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A state machine's store reports a write stall.
  * </ul>
  *
+ * <p>Work that advances is not stuck: the first two times count from the last change of {@link Evaluator#progress}.
+ *
  * <p>The monitor takes a sample on each tick, on the node's event loop. To see whether the state machine loop still
  * runs tasks, it queues a small one there, the <em>probe</em>.
  *
@@ -37,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StuckMonitor implements MachineHealth.Stuck {
     private static final long SECOND_NANOS = 1_000_000_000;
+    private static final long NEVER = Long.MIN_VALUE;
     private static final long MIN_LIMIT_NANOS = 5 * SECOND_NANOS;
     private static final int LIMIT_ELECTION_TIMEOUTS = 2;
 
@@ -52,6 +55,9 @@ public final class StuckMonitor implements MachineHealth.Stuck {
     /** A query whose caller has gone may be interrupted once it has run for this long. */
     private static final long ABANDONED_QUERY_NANOS = SECOND_NANOS;
 
+    /** A call that has run for this long explains a member's lag. A series of shorter ones is a backlog. */
+    private static final long LONG_CALL_NANOS = SECOND_NANOS;
+
     private static final long PROBE_DELAY_NANOS = SECOND_NANOS;
     private static final long PAUSED_SAMPLE_INTERVAL_NANOS = SECOND_NANOS / 2;
 
@@ -66,6 +72,14 @@ public final class StuckMonitor implements MachineHealth.Stuck {
     private long sampledNanos;
     private long sampledIndex;
     private long sampledCallNumber;
+    private long sampledProgress;
+
+    /** Whether the state machines' progress has changed between the last two samples. */
+    private boolean hasAdvanced;
+
+    /** When a sample has last found that progress changed; {@link #NEVER} if none has. Read by any thread. */
+    private volatile long advancedNanos = NEVER;
+
     /** The call that the state machine loop was in at the last sample; null if it was in none. */
     private CallTracker.@Nullable Running call;
 
@@ -141,14 +155,33 @@ public final class StuckMonitor implements MachineHealth.Stuck {
         return slowUntilNanos - node.loop().nanoTime() > 0;
     }
 
+    /** Returns whether the last sample has found a long call that has advanced since the sample before. */
+    public boolean hasLongCallAdvanced() {
+        return hasAdvanced && call != null && call.nanos() >= LONG_CALL_NANOS;
+    }
+
+    /**
+     * Returns what remains of a timeout that restarts whenever the state machines' work advances; 0 if it has not
+     * advanced within that time. Called by any thread.
+     */
+    public long extensionNanos(long timeoutNanos) {
+        long lastNanos = advancedNanos;
+        if (lastNanos == NEVER) {
+            return 0;
+        }
+        long elapsedNanos = node.loop().nanoTime() - lastNanos;
+        return Math.max(0, timeoutNanos - elapsedNanos);
+    }
+
     void tick() {
         long now = node.loop().nanoTime();
         long elapsedNanos = Math.min(now - sampledNanos, limitNanos / MIN_SAMPLES_PER_LIMIT);
         sampledNanos = now;
         sampleCall(elapsedNanos);
-        sampleProgress(elapsedNanos);
+        sampleWait(elapsedNanos);
         sampleStall(elapsedNanos);
-        if (timeout.isRunning()) {
+        sampleProgress();
+        if (hasAdvanced || timeout.isRunning()) {
             callNanos = 0;
             waitingNanos = 0;
         }
@@ -172,7 +205,7 @@ public final class StuckMonitor implements MachineHealth.Stuck {
      * loop is then only busy. Nor does it count if the loop runs the probe: the entries then wait for the disk or for a
      * repair, which is reported elsewhere.
      */
-    private void sampleProgress(long elapsedNanos) {
+    private void sampleWait(long elapsedNanos) {
         long index = runner.appliedIndex();
         boolean areEntriesWaiting = index == sampledIndex && index < node.appliedIndex();
         boolean hasProbeRun = hasProbed && !isProbeQueued;
@@ -186,6 +219,15 @@ public final class StuckMonitor implements MachineHealth.Stuck {
         hasProbed = waitingNanos >= PROBE_DELAY_NANOS;
         if (hasProbed) {
             probe();
+        }
+    }
+
+    private void sampleProgress() {
+        long progress = machines.progress();
+        hasAdvanced = progress != sampledProgress;
+        sampledProgress = progress;
+        if (hasAdvanced) {
+            advancedNanos = sampledNanos;
         }
     }
 

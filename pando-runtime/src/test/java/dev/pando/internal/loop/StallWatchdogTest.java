@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -62,6 +63,22 @@ final class StallWatchdogTest {
         sample(STALLED_SAMPLES + 1);
         assertThat(stacks).containsExactly(List.of(IN_JDK, IN_APPLICATION), List.of(IN_APPLICATION, IN_STORAGE));
         assertThat(messages.get(0)).startsWith("Application code has held thread loop for more than 2 s");
+    }
+
+    @Test
+    void aTaskIsStalledOnlyOnceItsProgressStops() throws InterruptedException {
+        AtomicLong progress = new AtomicLong();
+        StallWatchdog.Reporter reporter = this::stalled;
+        watchdog.watch(tasks, reporter.withProgress(progress::get));
+        beginAt(IN_APPLICATION);
+        for (int i = 0; i < 100; i++) {
+            progress.incrementAndGet();
+            sample(STALLED_SAMPLES);
+        }
+        assertThat(stacks).isEmpty();
+
+        sample(1);
+        assertThat(stacks).containsExactly(List.of(IN_APPLICATION));
     }
 
     @Test

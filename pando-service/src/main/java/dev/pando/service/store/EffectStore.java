@@ -109,6 +109,11 @@ public interface EffectStore<W, V> extends OpenStore {
         return null;
     }
 
+    /** See {@link Evaluator#progress}. Called by any thread. */
+    default long progress() {
+        return 0;
+    }
+
     /** See {@link Evaluator#hasCostlyReplay}. */
     default boolean hasCostlyReplay() {
         return false;

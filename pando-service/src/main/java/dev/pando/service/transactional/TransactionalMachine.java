@@ -260,6 +260,11 @@ public final class TransactionalMachine<W, V> extends QueryableService<V>
     }
 
     @Override
+    public long progress() {
+        return store.progress();
+    }
+
+    @Override
     public boolean hasCostlyReplay() {
         return store.hasCostlyReplay();
     }

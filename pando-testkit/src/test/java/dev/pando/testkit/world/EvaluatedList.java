@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -89,6 +90,15 @@ public final class EvaluatedList {
         return options.machine(TYPE.withVersion(version), () -> new Replica(onApply));
     }
 
+    /** Registers a release whose {@link Evaluator#progress} is the counter that {@code onApply} may raise. */
+    public RaftOptions registerWithProgress(RaftOptions options, AtomicLong progress, Runnable onApply) {
+        return options.machine(TYPE, () -> {
+            Replica replica = new Replica(onApply);
+            replica.progress = progress;
+            return replica;
+        });
+    }
+
     /** Registers a release that cannot reproduce the effects of commands that start with {@link #DIFFERENT}. */
     public RaftOptions registerDisagreeing(RaftOptions options) {
         return options.machine(TYPE, () -> {
@@ -116,6 +126,7 @@ public final class EvaluatedList {
         private final Runnable onApply;
         private List<String> evaluated;
         private Evaluation batch;
+        private AtomicLong progress = new AtomicLong();
         private boolean disagrees;
         private boolean wantsCheckpoint;
 
@@ -203,6 +214,11 @@ public final class EvaluatedList {
             applied.add(parts[1]);
             wantsCheckpoint |= hasCostlyReplay && parts[1].equals(MIGRATION);
             return parts[0];
+        }
+
+        @Override
+        public long progress() {
+            return progress.get();
         }
 
         @Override

@@ -344,6 +344,11 @@ public final class HostedMachine<C, R> {
         return evaluator != null && evaluator.allowsEarlyResults();
     }
 
+    /** See {@link Evaluator#progress}. Called by any thread. */
+    public long progress() {
+        return evaluator == null ? 0 : evaluator.progress();
+    }
+
     /** See {@link Evaluator#hasCostlyReplay}. */
     public boolean hasCostlyReplay() {
         return evaluator != null && evaluator.hasCostlyReplay();

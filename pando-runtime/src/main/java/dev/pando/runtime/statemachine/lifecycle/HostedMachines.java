@@ -241,6 +241,15 @@ public final class HostedMachines {
         return anyInstance(machine -> machine.holds(nextIndex));
     }
 
+    /** Returns the sum of the instances' {@linkplain HostedMachine#progress progress}. Called by any thread. */
+    public long progress() {
+        long sum = 0;
+        for (HostedMachine<?, ?> machine : sorted) {
+            sum += machine.progress();
+        }
+        return sum;
+    }
+
     /** Counts the time of a batch, if a state machine's replay is costly. */
     public void addApplyingTime(long nanos) {
         if (anyInstance(HostedMachine::hasCostlyReplay)) {
