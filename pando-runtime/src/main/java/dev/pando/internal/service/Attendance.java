@@ -1,14 +1,18 @@
 package dev.pando.internal.service;
 
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The leader's view of which members are alive at one moment. It is not replicated and may be wrong, so only liveness
  * may depend on it, never safety. Immutable.
  *
  * @param members the presence of each member, including the leader, by its advertised address
+ * @param responsiveFullMembers the advertised addresses of the responsive members that are not witnesses, including
+ *     the leader. Unlike {@code members}, it never has the old address of a member that has just moved
  */
-public record Attendance(Map<String, Presence> members) {
+public record Attendance(Map<String, Presence> members, Set<String> responsiveFullMembers) {
     public enum Presence {
         /** The member is connected, and has responded within the last election timeout. */
         RESPONSIVE,
@@ -20,6 +24,18 @@ public record Attendance(Map<String, Presence> members) {
 
     public Attendance {
         members = Map.copyOf(members);
+        responsiveFullMembers = Set.copyOf(responsiveFullMembers);
+    }
+
+    /** Creates the attendance of a cluster without witnesses, in which each member has one address. */
+    public Attendance(Map<String, Presence> members) {
+        this(members, responsiveAmong(members));
+    }
+
+    private static Set<String> responsiveAmong(Map<String, Presence> members) {
+        return members.keySet().stream()
+                .filter(address -> members.get(address) == Presence.RESPONSIVE)
+                .collect(Collectors.toSet());
     }
 
     public Presence at(String address) {

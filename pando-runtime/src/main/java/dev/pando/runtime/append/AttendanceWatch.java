@@ -7,7 +7,9 @@ import dev.pando.internal.service.Attendance.Presence;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.peer.PeerConnections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,13 +33,19 @@ final class AttendanceWatch {
 
     Attendance current() {
         Map<String, Presence> members = new HashMap<>();
+        Set<String> responsiveFullMembers = new HashSet<>();
         for (Server server : node.core().acquaintances()) {
             Presence presence = presenceOf(server.id());
             members.merge(server.address(), presence, AttendanceWatch::morePresent);
             members.merge(peers.statedAddress(server), presence, AttendanceWatch::morePresent);
+            boolean isSelf = server.id().equals(node.self());
+            if (!isSelf && !server.isWitness() && presence == Presence.RESPONSIVE) {
+                responsiveFullMembers.add(peers.statedAddress(server));
+            }
         }
         members.put(node.advertised(), Presence.RESPONSIVE);
-        return new Attendance(members);
+        responsiveFullMembers.add(node.advertised()); // a witness evaluates no commands
+        return new Attendance(members, responsiveFullMembers);
     }
 
     /** A member that has moved, or that replaces another one, may share its address with a member that is gone. */

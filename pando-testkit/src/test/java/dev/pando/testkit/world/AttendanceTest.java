@@ -6,10 +6,13 @@ import static dev.pando.internal.service.Attendance.Presence.UNRESPONSIVE;
 import static dev.pando.testkit.world.SimulatedCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.Raft;
 import dev.pando.core.membership.Change;
 import dev.pando.internal.service.Attendance;
 import dev.pando.internal.service.Attendance.Presence;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
+import dev.pando.storage.directory.Admission;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -150,6 +153,29 @@ final class AttendanceTest extends EvaluationScenario {
                 .isNotEmpty()
                 .allMatch(members -> members.at(third.address()) != GONE);
         assertThat(List.of(latest(oldAddress), latest(third.address()))).containsExactly(GONE, RESPONSIVE);
+        assertThat(seen).noneMatch(members -> members.responsiveFullMembers().contains(oldAddress));
+        assertThat(seen.getLast().responsiveFullMembers())
+                .containsExactlyInAnyOrder(leader.address(), second.address(), third.address());
+    }
+
+    @Test
+    void responsiveFullMembersIncludeReadReplicasButNoWitnessOrPausedMember() {
+        SimulatedMachine witness = cluster.machine();
+        witness.tune(options -> Raft.options().dataDir(Path.of("/" + witness)).witness());
+        witness.start(
+                MemberBootstrap.Intent.JOIN,
+                new Admission(
+                        List.of(leader.address()),
+                        /* isReplica= */ false,
+                        /* replaced= */ null,
+                        /* isWitness= */ true));
+        cluster.runUntil(witness::isReady, 10_000, "the witness's join");
+        cluster.reconfigure(leader, new Change.Demote(member(third).self().id()));
+        second.pauseFor(TimeUnit.SECONDS.toNanos(60));
+        awaitPresence(second, UNRESPONSIVE, 1_200);
+
+        assertThat(latest(witness.address())).isEqualTo(RESPONSIVE);
+        assertThat(seen.getLast().responsiveFullMembers()).containsExactlyInAnyOrder(leader.address(), third.address());
     }
 
     @Test
