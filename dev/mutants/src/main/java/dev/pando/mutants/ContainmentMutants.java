@@ -68,8 +68,8 @@ final class ContainmentMutants {
                             "} catch (Exception e) {"),
                     RAFT.edit(
                             "runtime/statemachine/snapshot/SnapshotJob",
-                            "| Error e) {\nfailure = e;\n}\nreturn",
-                            "e) { failure = e; } return")),
+                            "| Error e) {\nfailure = e;\n}\nworkNanos",
+                            "e) { failure = e; } workNanos")),
             Mutant.of(
                     "start-does-not-check-machines",
                     "A member resumes with state machines that contradict its data.",

@@ -50,6 +50,7 @@ public final class EvaluatedList {
 
     private final Map<String, Runnable> firstRuns = new HashMap<>();
     private Runnable eachRun = () -> {};
+    private Runnable eachSnapshot = () -> {};
     private Consumer<Evaluation> eachBatch = batch -> {};
     private boolean doMigrationsFail;
     private boolean hasCostlyReplay;
@@ -70,6 +71,10 @@ public final class EvaluatedList {
 
     public void duringEachRun(Runnable action) {
         eachRun = action;
+    }
+
+    public void duringEachSnapshot(Runnable action) {
+        eachSnapshot = action;
     }
 
     public void beforeEachBatch(Consumer<Evaluation> action) {
@@ -115,9 +120,14 @@ public final class EvaluatedList {
 
     /** Gives the service a directory, so that it can report corruption. */
     public RaftOptions registerInDirectory(RaftOptions options, Consumer<MachineContext> onOpen) {
-        return options.machineInDirectory(TYPE, context -> {
+        return registerInDirectory(options, 0, onOpen, () -> {});
+    }
+
+    public RaftOptions registerInDirectory(
+            RaftOptions options, int version, Consumer<MachineContext> onOpen, Runnable onApply) {
+        return options.machineInDirectory(TYPE.withVersion(version), context -> {
             onOpen.accept(context);
-            return new Replica(() -> {});
+            return new Replica(onApply);
         });
     }
 
@@ -250,6 +260,7 @@ public final class EvaluatedList {
 
         @Override
         public void snapshot(OutputStream out) throws IOException {
+            eachSnapshot.run();
             out.write(String.join("\n", applied).getBytes(UTF_8));
         }
 

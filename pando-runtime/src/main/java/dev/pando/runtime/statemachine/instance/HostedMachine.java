@@ -34,6 +34,7 @@ import dev.pando.storage.snapshot.CleanStop;
 import dev.pando.storage.snapshot.LocalFiles;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -293,6 +294,15 @@ public final class HostedMachine<C, R> {
 
     public @Nullable Path directory() {
         return store == null ? null : store.directory();
+    }
+
+    /** Returns the size of the instance's files; 0 if it has no directory, or that cannot be read. */
+    public long directoryBytes() {
+        try {
+            return store == null ? 0 : LocalFiles.totalBytes(store.directory());
+        } catch (IOException | UncheckedIOException e) {
+            return 0; // a checkpoint reports a failure that persists
+        }
     }
 
     public boolean takesCheckpointsAt(int level) {

@@ -57,7 +57,7 @@ public final class HostedMachines {
     private final FileSnapshotStore store;
     private final SkipRegistry skips = new SkipRegistry();
     private final CatalogHistory catalogs = new CatalogHistory();
-    private final ReplayCost replayCost = new ReplayCost();
+    private final ReplayCost replayCost = new ReplayCost(this::checkpointBytes);
 
     /** The instances by id. A state machine has none if it is retired, discarded or not registered. */
     private final LongMap<HostedMachine<?, ?>> byId = new LongMap<>();
@@ -255,6 +255,15 @@ public final class HostedMachines {
         if (anyInstance(HostedMachine::hasCostlyReplay)) {
             replayCost.add(nanos);
         }
+    }
+
+    /** Estimates what a checkpoint would copy. The files may have grown since the last one. */
+    private long checkpointBytes() {
+        long liveBytes = sorted.stream()
+                .filter(HostedMachine::hasCostlyReplay)
+                .mapToLong(HostedMachine::directoryBytes)
+                .sum();
+        return Math.max(liveBytes, store.copiedBytes());
     }
 
     private boolean anyInstance(Predicate<HostedMachine<?, ?>> condition) {

@@ -66,6 +66,8 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
     /** A use whose state machine is being closed, which abandons the snapshot; null if there is none. */
     private volatile @Nullable MachineUse cancelled;
 
+    private long workNanos;
+
     private @Nullable FileSnapshotWriter writer;
     private SnapshotCodec.@Nullable MachineOutput output;
 
@@ -96,8 +98,14 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
         return cancelled != null;
     }
 
+    /** Returns the time spent in {@link #begin} and {@link #write}, without the waits for a loop between the steps. */
+    long workNanos() {
+        return workNanos;
+    }
+
     /** Fixes the state. Returns whether {@link #write} has more to do than to flush, and so needs the snapshot loop. */
     boolean begin() {
+        long startNanos = loops.machines.nanoTime();
         try {
             if (!withFiles.isEmpty()) {
                 writer(); // created before the check, because it notices the corruption that is found from then on
@@ -114,6 +122,7 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
         } catch (Exception | Error e) {
             failure = e;
         }
+        workNanos += loops.machines.nanoTime() - startNanos;
         return !uses.isEmpty();
     }
 
@@ -150,6 +159,7 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
     }
 
     void write() {
+        long startNanos = loops.snapshots.nanoTime();
         try {
             if (failure == null) {
                 for (PendingCheckpoint checkpoint : checkpoints) {
@@ -167,6 +177,7 @@ final class SnapshotJob implements LogCompactor.SnapshotTask {
         if (failure != null) {
             discard();
         }
+        workNanos += loops.snapshots.nanoTime() - startNanos;
     }
 
     private void writeView(String name, StateMachine.View view) throws IOException {

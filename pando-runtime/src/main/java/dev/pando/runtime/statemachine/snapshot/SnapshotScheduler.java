@@ -211,7 +211,7 @@ public final class SnapshotScheduler {
     /** A policy of the application's own decides alone, and so does {@link CompactionPolicy#never}. */
     private boolean isReplayTooLong() {
         boolean isBySize = policy instanceof SizePolicy && !policy.equals(CompactionPolicy.never());
-        return isBySize && machines.replayCost().isCheckpointDue(store.copiedBytes());
+        return isBySize && machines.replayCost().isCheckpointDue();
     }
 
     /** Returns to one check per second. */
@@ -558,6 +558,7 @@ public final class SnapshotScheduler {
                 entries = Math.max(0, entries - takenEntries);
                 sinceNanos = loop.nanoTime();
                 machines.replayCost().cover(takenNanos);
+                machines.replayCost().onCheckpoint(started.workNanos());
             }
             finished(failure);
         }));
