@@ -267,6 +267,20 @@ final class PendingCommitsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, 2", "true, 7"})
+    void largeResultShowsOnlyTheDecidedState(boolean isRejected, String value) throws Exception {
+        Connection next = connect("");
+        Future<String> unused = commitBefore(next, isRejected);
+        String sql = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 30)"
+                + " SELECT iif(i < 30, hex(zeroblob(50000)), v) FROM n, t";
+        Future<String> read = untilItWaits(() -> rows(next, sql));
+
+        gate.open();
+
+        assertThat(read.get()).hasSize(29 * 100_001 + 1).endsWith(" " + value);
+    }
+
     @Test
     void transactionWithOtherForeignKeysWaitsForThePendingCommit() throws Exception {
         Connection next = connect("&foreign_keys=true");

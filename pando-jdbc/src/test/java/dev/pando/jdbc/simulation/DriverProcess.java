@@ -10,6 +10,7 @@ import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.DriverStore;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -61,7 +62,8 @@ final class DriverProcess {
     boolean attach(LocalMember running) {
         if (database == null && store != null) {
             member = running;
-            database = new MemberDatabase(member, () -> store, OPTIONS, maxEntryBytes, lease, threads);
+            Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+            database = new MemberDatabase(member, temporary, () -> store, OPTIONS, maxEntryBytes, lease, threads);
         }
         return database != null;
     }

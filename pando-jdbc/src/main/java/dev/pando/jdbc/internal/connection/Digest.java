@@ -3,7 +3,10 @@ package dev.pando.jdbc.internal.connection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.sqlite.internal.jdbc.Backend;
+import dev.pando.sqlite.internal.jdbc.Overflow;
 import dev.pando.sqlite.internal.jdbc.Rows;
+import java.io.OutputStream;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
@@ -29,7 +32,9 @@ final class Digest {
         } else if (part instanceof Backend.Result result) {
             add(Arrays.asList(result.rows(), result.totalChanges()));
         } else if (part instanceof Rows rows) {
-            add(List.of(rows.columns(), rows.values()));
+            add(Arrays.asList(rows.columns(), rows.values(), rows.overflow()));
+        } else if (part instanceof Overflow overflow) {
+            add(overflow.digest());
         } else if (part instanceof Rows.StoredText stored) {
             addBytes("StoredText", stored.bytes());
         } else if (part instanceof List<?> list) {
@@ -47,6 +52,11 @@ final class Digest {
     private void addBytes(String type, byte[] bytes) {
         sha256.update((type + " " + bytes.length + " ").getBytes(UTF_8));
         sha256.update(bytes);
+    }
+
+    /** Returns a stream that adds its bytes to this digest, and passes them on. */
+    OutputStream adding(OutputStream target) {
+        return new DigestOutputStream(target, sha256);
     }
 
     String finish() {

@@ -136,10 +136,11 @@ final class Draft implements Drafter {
         long startNanos = database.environment.nowNanos();
         StepResult<T> outcome = runOn(current, step, dateMs);
         if (!outcome.isRepeatable()) {
-            attempt.yieldToCommits(); // a result that is too large for the heap can still stream from a snapshot
+            attempt.yieldToCommits(); // a result that is too large for the heap or the disk can still stream from a
+            // snapshot
         }
         workNanos += database.environment.nowNanos() - startNanos;
-        steps.add(new Seen(step, dateMs, outcome.matcher()), step);
+        steps.add(new Seen(step.forComparison(), dateMs, outcome.matcher()), step);
         return outcome;
     }
 

@@ -14,6 +14,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,7 @@ final class DriverBackend implements Backend {
     private final ConnectionOptions options;
     private final CallLimits limits;
     private final ConnectionPragmas pragmas;
+    private final ResultFiles files;
     private final SqlTransaction.Context context;
     private final Runnable onClose;
 
@@ -64,7 +66,8 @@ final class DriverBackend implements Backend {
         this.options = options;
         this.limits = new CallLimits(database.environment, options.busyTimeout());
         OpenSnapshots snapshots = new OpenSnapshots(database, limits, this::shouldStopQuery);
-        this.context = new SqlTransaction.Context(database, options, limits, snapshots);
+        this.files = new ResultFiles(database.directory, limits);
+        this.context = new SqlTransaction.Context(database, options, limits, snapshots, files);
         this.onClose = onClose;
         this.pragmas = new ConnectionPragmas(options, limits);
     }
@@ -109,6 +112,17 @@ final class DriverBackend implements Backend {
         requireNoHandler();
         statements++;
         return work.run(openTransaction());
+    }
+
+    /** Like {@link #run}, for work whose result may have a {@link ResultFile}. */
+    private <T> T runForRows(Work<T> work, Function<T, @Nullable Rows> rowsOf) throws SQLException {
+        try {
+            T result = run(work);
+            files.claim(rowsOf.apply(result), isInTransaction);
+            return result;
+        } finally {
+            files.dropUnclaimed();
+        }
     }
 
     private <T> T runAlone(Work<T> work) throws SQLException {
@@ -178,7 +192,7 @@ final class DriverBackend implements Backend {
         if (isInTransaction && !isStarted() && !TABLE_ACCESS.matcher(sql).find()) {
             return runAlone(alone -> alone.open(sql, values, maxRows, /* locks= */ false));
         }
-        return run(current -> current.open(sql, values, maxRows, locksForReads()));
+        return runForRows(current -> current.open(sql, values, maxRows, locksForReads()), Opened::rows);
     }
 
     /** Returns a task that ends a transaction whose only statement was an ignored read, as in a pool's test query. */
@@ -198,7 +212,8 @@ final class DriverBackend implements Backend {
         if (own.isPresent()) {
             return own.get();
         }
-        return run(current -> current.read(Step.reading(statement.parsed.text(), values, 0), locksForReads()))
+        Step<Result> step = Step.reading(statement.parsed.text(), values, 0, files);
+        return runForRows(current -> current.read(step, locksForReads()), Result::rows)
                 .rows();
     }
 
@@ -223,11 +238,12 @@ final class DriverBackend implements Backend {
 
     @Override
     public Result write(Compiled statement, List<@Nullable Object> values, Runnable rollBack) throws SQLException {
-        Step<Step.Written> step = Step.writing(statement.parsed.text(), values);
+        Step<Step.Written> step = Step.writing(statement.parsed.text(), values, files);
         boolean mayGuess = !isInTransaction && migration == null;
         Step.Written written;
         try {
-            written = run(current -> mayGuess ? current.writeAlone(step) : current.write(step));
+            written = runForRows(
+                    current -> mayGuess ? current.writeAlone(step) : current.write(step), Step.Written::rows);
         } catch (SQLException e) {
             if (statement.parsed.isDml()) {
                 changedRows = 0;
@@ -326,6 +342,7 @@ final class DriverBackend implements Backend {
         } catch (SQLException e) {
             throw Errors.failedCommit(e);
         }
+        files.onCommit();
         if (transaction.hasSucceededInWriting()) {
             commitsInCall++;
         }
@@ -355,6 +372,7 @@ final class DriverBackend implements Backend {
         SqlTransaction ended = transaction;
         transaction = null;
         statements = 0;
+        files.onTransactionEnd();
         if (ended != null) {
             ended.close();
         }
@@ -436,6 +454,7 @@ final class DriverBackend implements Backend {
 
     @Override
     public void close() {
+        files.close();
         releaseMigrationLock();
         onClose.run();
     }

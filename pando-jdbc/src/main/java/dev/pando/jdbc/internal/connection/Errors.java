@@ -9,6 +9,8 @@ import dev.pando.OverloadedException;
 import dev.pando.Readiness;
 import dev.pando.jdbc.internal.transaction.Failure;
 import dev.pando.jdbc.internal.transaction.TrackedTransaction;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.sql.BatchUpdateException;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
@@ -42,6 +44,8 @@ final class Errors {
     private static final String UNKNOWN = "08007";
     private static final String PARTLY_DONE = "HY000";
     private static final String NOT_ALLOWED = "42000";
+    private static final String FILE_FAILED = "58030";
+    private static final String RESULT_ENDED = "24000";
 
     private Errors() {}
 
@@ -202,6 +206,25 @@ final class Errors {
 
     private static SQLException notAllowed(String message, @Nullable Throwable cause) {
         return new SQLFeatureNotSupportedException(message, NOT_ALLOWED, cause);
+    }
+
+    static SQLException ofResultFile(Path directory, IOException cause) {
+        return new SQLException(
+                "The result needs a temporary file in " + directory + ", which has failed: " + cause.getMessage()
+                        + " Free disk space, or return fewer rows.",
+                FILE_FAILED,
+                cause);
+    }
+
+    static boolean isOfResultFile(SQLException error) {
+        return FILE_FAILED.equals(error.getSQLState());
+    }
+
+    static SQLException endedResult(String reason) {
+        return new SQLException(
+                "The rest of this large result is gone, because " + reason
+                        + ". Read it earlier, or run its query again.",
+                RESULT_ENDED);
     }
 
     static SQLException cancelled() {

@@ -57,6 +57,9 @@ public final class MemberDatabase {
     final TransactionRunner transactions;
     final long leaseNanos;
 
+    /** Where temporary files go: the data directory, and not the store's, whose files enter checkpoints. */
+    final Path directory;
+
     /** The limit for a transaction's changes. A command carries them in Base64, which needs 4 bytes for every 3. */
     final int maxChangeBytes;
 
@@ -78,18 +81,25 @@ public final class MemberDatabase {
 
     /** @param stores returns the store that the member has opened last */
     public MemberDatabase(
-            Member member, Supplier<DriverStore> stores, DatabaseOptions options, int maxEntryBytes, Duration lease) {
-        this(member, stores, options, maxEntryBytes, lease, new RealEnvironment());
+            Member member,
+            Path directory,
+            Supplier<DriverStore> stores,
+            DatabaseOptions options,
+            int maxEntryBytes,
+            Duration lease) {
+        this(member, directory, stores, options, maxEntryBytes, lease, new RealEnvironment());
     }
 
     public MemberDatabase(
             Member member,
+            Path directory,
             Supplier<DriverStore> stores,
             DatabaseOptions options,
             int maxEntryBytes,
             Duration lease,
             DriverEnvironment environment) {
         this.environment = environment;
+        this.directory = directory;
         this.view = new LocalView(member, stores);
         this.options = options;
         this.client = stores.get().service.of(member);

@@ -39,7 +39,7 @@ final class SnapshotReads {
     }
 
     void add(Step<?> read) {
-        reads.add(read, read);
+        reads.add(read.forComparison(), read);
     }
 
     /**

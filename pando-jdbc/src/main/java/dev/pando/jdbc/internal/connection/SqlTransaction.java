@@ -47,7 +47,12 @@ final class SqlTransaction implements Draft.Owner {
     private int successfulWrites;
 
     /** What the transactions of one connection share. */
-    record Context(MemberDatabase database, ConnectionOptions options, CallLimits limits, OpenSnapshots snapshots) {}
+    record Context(
+            MemberDatabase database,
+            ConnectionOptions options,
+            CallLimits limits,
+            OpenSnapshots snapshots,
+            ResultFiles files) {}
 
     /** @param migration null unless the connection keeps the lock between its transactions */
     SqlTransaction(Context context, Recording.State start, @Nullable MigrationLock migration) {
@@ -179,9 +184,13 @@ final class SqlTransaction implements Draft.Owner {
         return step.run(snapshot.pool(), snapshot);
     }
 
-    /** Starts a {@code SELECT}. A draft may be dropped at any time, so there the whole result is read at once. */
+    /**
+     * Starts a {@code SELECT}. A draft may be dropped at any time, so there the whole result is read at once, and a
+     * large one goes to a {@link ResultFile}.
+     */
     Backend.Opened open(String sql, List<@Nullable Object> values, long maxRows, boolean locks) throws SQLException {
-        Optional<StepResult<Backend.Result>> drafted = readDraftIfNeeded(Step.reading(sql, values, maxRows), locks);
+        Step<Backend.Result> step = Step.reading(sql, values, maxRows, context.files);
+        Optional<StepResult<Backend.Result>> drafted = readDraftIfNeeded(step, locks);
         if (drafted.isPresent()) {
             return new Backend.Opened(null, drafted.get().get().rows());
         }
@@ -282,7 +291,7 @@ final class SqlTransaction implements Draft.Owner {
             return true;
         }
         if (!hasWritten) {
-            Applied<T> durable = runOnApplied(step);
+            Applied<T> durable = runOnApplied(step.forComparison());
             if (durable.outcome.isSameAs(outcome)) {
                 life.noteMatch(beneath, durable.head);
                 return true;

@@ -2,6 +2,8 @@ package dev.pando.jdbc.internal.connection;
 
 import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.jdbc.Compiled;
+import dev.pando.sqlite.internal.jdbc.Overflow;
+import dev.pando.sqlite.internal.jdbc.Rows;
 import dev.pando.sqlite.internal.jdbc.StatementPool;
 import java.sql.SQLException;
 import java.util.List;
@@ -12,6 +14,11 @@ import org.jspecify.annotations.Nullable;
 interface Step<T> {
     /** Returns what the application learns: a value that {@link StepResult} can digest. */
     T run(StatementPool pool, Backend backend) throws SQLException;
+
+    /** Returns this step for a run whose result is only compared, and so needs no {@link ResultFile}. */
+    default Step<T> forComparison() {
+        return this;
+    }
 
     /** Estimates what keeping this step costs. */
     default long heapBytes() {
@@ -31,25 +38,35 @@ interface Step<T> {
         return bytes;
     }
 
-    /** A step that holds a statement and its parameters. */
-    record Sized<T>(long heapBytes, Step<T> work) implements Step<T> {
+    /** A step that runs a statement to its end. */
+    record OfStatement<T>(String sql, long heapBytes, Overflow.Spill spill, Work<T> work) implements Step<T> {
+        interface Work<T> {
+            T run(Compiled statement, Backend backend) throws SQLException;
+        }
+
         @Override
         public T run(StatementPool pool, Backend backend) throws SQLException {
-            return work.run(pool, backend);
+            Compiled statement = backend.compile(pool, sql);
+            try {
+                statement.spillTo(spill);
+                return work.run(statement, backend);
+            } finally {
+                statement.spillTo(null);
+                pool.release(statement);
+            }
+        }
+
+        @Override
+        public Step<T> forComparison() {
+            return new OfStatement<>(sql, heapBytes, ResultFile.DIGEST_ONLY, work);
         }
     }
 
     /** Returns a step that reads the whole result of a statement. */
-    static Step<Backend.Result> reading(String sql, List<@Nullable Object> values, long maxRows) {
-        Step<Backend.Result> work = (pool, backend) -> {
-            Compiled statement = backend.compile(pool, sql);
-            try {
-                return backend.read(() -> new Backend.Result(statement.readAll(values, maxRows), 0));
-            } finally {
-                pool.release(statement);
-            }
-        };
-        return new Sized<>(heapBytesOf(sql, values), work);
+    static Step<Backend.Result> reading(String sql, List<@Nullable Object> values, long maxRows, Overflow.Spill spill) {
+        OfStatement.Work<Backend.Result> work =
+                (statement, backend) -> backend.read(() -> new Backend.Result(statement.readAll(values, maxRows), 0));
+        return new OfStatement<>(sql, heapBytesOf(sql, values), spill, work);
     }
 
     static Step<Compiled.Shape> describing(String sql) {
@@ -75,22 +92,23 @@ interface Step<T> {
         }
     }
 
-    static Step<Written> writing(String sql, List<@Nullable Object> values) {
-        Step<Written> work = (pool, backend) -> {
-            Compiled statement = backend.compile(pool, sql);
+    static Step<Written> writing(String sql, List<@Nullable Object> values, Overflow.Spill spill) {
+        OfStatement.Work<Written> work = (statement, backend) -> {
             AtomicBoolean demandsRollback = new AtomicBoolean();
             try {
                 Backend.Result result = backend.write(statement, values, () -> demandsRollback.set(true));
                 return new Written(result, backend.changedRows(), backend.lastRowId());
             } catch (SQLException e) {
                 throw demandsRollback.get() ? new RollbackDemand(e) : e;
-            } finally {
-                pool.release(statement);
             }
         };
-        return new Sized<>(heapBytesOf(sql, values), work);
+        return new OfStatement<>(sql, heapBytesOf(sql, values), spill, work);
     }
 
     /** The result of a write, and the connection's counters after it. */
-    record Written(Backend.Result result, long changedRows, long lastRowId) {}
+    record Written(Backend.Result result, long changedRows, long lastRowId) {
+        @Nullable Rows rows() {
+            return result.rows();
+        }
+    }
 }

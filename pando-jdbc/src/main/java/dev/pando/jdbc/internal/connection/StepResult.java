@@ -45,6 +45,7 @@ record StepResult<T>(@Nullable T value, @Nullable SQLException error) {
         return error == null
                 || (!Fault.of(error).isOfMember()
                         && error.getErrorCode() != Codes.SQLITE_TOOBIG
+                        && !Errors.isOfResultFile(error)
                         && !(error instanceof SQLTransactionRollbackException));
     }
 

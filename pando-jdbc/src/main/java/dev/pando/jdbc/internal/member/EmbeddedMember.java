@@ -215,7 +215,8 @@ public final class EmbeddedMember {
         try {
             member.awaitReady(raft.joinTimeout());
             EarlierRuns.unlock(member, stores);
-            MemberDatabase database = new MemberDatabase(member, stores, url.database(), raft.maxEntryBytes(), lease);
+            MemberDatabase database =
+                    new MemberDatabase(member, url.directory(), stores, url.database(), raft.maxEntryBytes(), lease);
             database.requireClusterDates();
             Thread hook = new Thread(() -> stopAfterPool(database), "pando-jdbc-shutdown");
             if (launch.starter != Starter.FRAMEWORK) {

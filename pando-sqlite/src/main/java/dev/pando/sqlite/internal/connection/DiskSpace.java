@@ -20,7 +20,7 @@ public final class DiskSpace {
     private final Disk disk = new FileDisk();
     private final Path directory;
 
-    DiskSpace(Path directory) {
+    public DiskSpace(Path directory) {
         this.directory = directory;
     }
 

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,9 @@ final class BufferedResult extends DescribedColumns implements Cursor {
     /** The row that the echo returns. As in the driver, the first row can also be read before {@link #next}. */
     private List<@Nullable Object> current;
 
+    /** How often {@link #next} has returned true. The driver's own count is only an int. */
+    private long position;
+
     BufferedResult(Rows rows, StatementPool pool) throws SQLException {
         Compiled echo = pool.take(echoOf(rows));
         super(echo, rows.columns().size());
@@ -31,7 +35,7 @@ final class BufferedResult extends DescribedColumns implements Cursor {
         this.echo = echo;
         open = true;
         emptyResultSet = rows.values().isEmpty();
-        current = rowAt(0);
+        current = readRow();
         echo.open(parameters(), 0);
     }
 
@@ -48,21 +52,33 @@ final class BufferedResult extends DescribedColumns implements Cursor {
 
     @Override
     public void close() {
+        closeOverflow();
         pool.release(echo);
+    }
+
+    private void closeOverflow() {
+        Overflow overflow = rows.overflow();
+        if (overflow != null) {
+            overflow.source().close();
+        }
     }
 
     /** Moves past the last row of a result that {@link Compiled#describeEnd} has described. */
     void skipToEnd() {
         row = rows.values().size();
+        position = row;
         pastLastRow = !emptyResultSet && !rows.hasReachedMaxRows();
     }
 
-    /** Like SQLite, returns nulls after the last row. */
-    private List<@Nullable Object> rowAt(int index) {
-        boolean exists = index < rows.values().size();
-        return exists
-                ? rows.values().get(index)
-                : Collections.<@Nullable Object>nCopies(rows.columns().size(), null);
+    /** Returns the row after the {@link #position}. Like SQLite, returns nulls after the last row. */
+    private List<@Nullable Object> readRow() throws SQLException {
+        if (position < rows.values().size()) {
+            return rows.values().get((int) position);
+        }
+        if (position < rows.count()) {
+            return Objects.requireNonNull(rows.overflow()).source().next();
+        }
+        return Collections.<@Nullable Object>nCopies(rows.columns().size(), null);
     }
 
     private List<@Nullable Object> parameters() {
@@ -81,12 +97,15 @@ final class BufferedResult extends DescribedColumns implements Cursor {
             return false;
         }
         lastCol = -1;
-        boolean isAtEnd = row == rows.values().size();
+        boolean isAtEnd = position == rows.count();
+        if (isAtEnd) {
+            closeOverflow(); // the application may never close the result
+        }
         if (isAtEnd && rows.hasReachedMaxRows()) {
             return false; // the driver stays on that row
         }
-        if (row > 0) {
-            current = rowAt(row);
+        if (position > 0) {
+            current = readRow();
             echo.restart(parameters());
         }
         if (isAtEnd) {
@@ -94,6 +113,7 @@ final class BufferedResult extends DescribedColumns implements Cursor {
             return false;
         }
         row++;
+        position++;
         return true;
     }
 

@@ -26,6 +26,9 @@ public final class Compiled extends JDBC4PreparedStatement {
     /** The shape of the statement for which this one stands in; null if it runs itself. */
     @Nullable Shape imitated;
 
+    /** Takes the later rows of a large result; null if all stay on the heap. */
+    private Overflow.@Nullable Spill spill;
+
     /** Null until it is needed. After a change of the schema, the pool replaces the whole statement. */
     private @Nullable Shape shape;
 
@@ -110,13 +113,25 @@ public final class Compiled extends JDBC4PreparedStatement {
         boolean staysOnRow = count > 0 && !result.isAfterLast();
         List<@Nullable Object> row =
                 staysOnRow ? Rows.currentRowOf(result) : Collections.<@Nullable Object>nCopies(columns.size(), null);
-        return new Rows(columns, Collections.nCopies(count, row), staysOnRow);
+        return new Rows(columns, Collections.nCopies(count, row), staysOnRow, /* overflow= */ null);
     }
 
     /** Runs an {@linkplain #open open} statement again, up to its first row. */
     void restart(List<@Nullable Object> values) throws SQLException {
         pointer.safeRunInt(DB::reset);
         getDatabase().execute(this, values.toArray());
+    }
+
+    /** Lets {@link #readAll} move rows off the heap. The caller sets null again before it releases the statement. */
+    public void spillTo(Overflow.@Nullable Spill target) {
+        spill = target;
+    }
+
+    /** Compiles the statement again, for a run that the caller closes. */
+    public Compiled recompile() throws SQLException {
+        Compiled fresh = new Compiled(conn, parsed.text(), parsed);
+        fresh.spill = spill;
+        return fresh;
     }
 
     /** Runs the statement to its end, and returns its rows; null if it has no columns. */
@@ -131,7 +146,7 @@ public final class Compiled extends JDBC4PreparedStatement {
             return null;
         }
         try (ResultSet result = open(values, maxRows)) {
-            return Rows.read(result, CallMemory.PROCESS);
+            return Rows.read(result, CallMemory.PROCESS, spill);
         }
     }
 

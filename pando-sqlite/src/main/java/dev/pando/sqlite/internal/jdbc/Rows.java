@@ -20,15 +20,22 @@ import org.sqlite.core.DB;
 import org.sqlite.core.SafeStmtPtr;
 
 /**
- * A result on the heap.
+ * A result that was read to its end. Its rows are on the heap, except for any {@link Overflow}.
  *
  * @param values each is null, a {@code Long}, a {@code Double}, a {@code String}, a {@link StoredText} or a {@code byte[]}
  * @param hasReachedMaxRows whether the statement's limit has ended the result
+ * @param overflow the rows after the {@code values}; null if there are none
  */
-public record Rows(List<Column> columns, List<List<@Nullable Object>> values, boolean hasReachedMaxRows) {
+public record Rows(
+        List<Column> columns,
+        List<List<@Nullable Object>> values,
+        boolean hasReachedMaxRows,
+        @Nullable Overflow overflow) {
     private static final String REMEDY =
-            "The whole result is held at once. Return fewer rows or columns, or iterate over a SELECT instead. With Pando's"
-                    + " driver, run that SELECT before the transaction's first write.";
+            "The whole result is held at once. Return fewer rows or columns, or iterate over a SELECT instead.";
+
+    /** How much of a result stays on the heap, if the rest can be spilled. */
+    private static final int SPILL_AFTER_BYTES = 1 << 20;
 
     // Estimates of the objects around the content.
     private static final int ROW_BYTES = 48;
@@ -59,7 +66,7 @@ public record Rows(List<Column> columns, List<List<@Nullable Object>> values, bo
     }
 
     public Rows(List<Column> columns, List<List<@Nullable Object>> values) {
-        this(columns, values, false);
+        this(columns, values, /* hasReachedMaxRows= */ false, /* overflow= */ null);
     }
 
     /** Returns a result with one row and one column. */
@@ -72,20 +79,33 @@ public record Rows(List<Column> columns, List<List<@Nullable Object>> values, bo
         return key == null ? new Rows(List.of(Column.ofInteger(column)), List.of()) : ofInteger(column, key);
     }
 
-    /** @throws SQLException with the code {@code SQLITE_TOOBIG} if the rows do not fit the budget */
     static Rows read(ResultSet result, CallMemory memory) throws SQLException {
+        return read(result, memory, /* spill= */ null);
+    }
+
+    /**
+     * @param spill null to keep all rows on the heap
+     * @throws SQLException with the code {@code SQLITE_TOOBIG} if the rows on the heap do not fit the budget
+     */
+    static Rows read(ResultSet result, CallMemory memory, Overflow.@Nullable Spill spill) throws SQLException {
         try (CallMemory.Share share = memory.open(REMEDY)) {
-            return read(result, share);
+            return read(result, share, spill);
         } catch (IllegalStateException | OverloadedException e) { // only an SQLException undoes the statement
             throw new SQLiteException(e.getMessage(), SQLiteErrorCode.SQLITE_TOOBIG);
         }
     }
 
-    private static Rows read(ResultSet result, CallMemory.Share share) throws SQLException {
+    private static Rows read(ResultSet result, CallMemory.Share share, Overflow.@Nullable Spill spill)
+            throws SQLException {
         List<Column> columns = columnsOf(result);
         List<List<@Nullable Object>> values = new ArrayList<>();
         long heldBytes = 0;
+        Overflow overflow = null;
         while (result.next()) {
+            if (spill != null && heldBytes > SPILL_AFTER_BYTES) {
+                overflow = spill.takeRest(result);
+                break;
+            }
             List<@Nullable Object> row = currentRowOf(result);
             values.add(row);
             long bytes = bytesOf(row);
@@ -93,7 +113,7 @@ public record Rows(List<Column> columns, List<List<@Nullable Object>> values, bo
             share.hold(heldBytes);
             share.allocated(bytes);
         }
-        return new Rows(columns, values, !values.isEmpty() && !result.isAfterLast());
+        return new Rows(columns, values, !values.isEmpty() && !result.isAfterLast(), overflow);
     }
 
     /** Describes the columns of a result of the driver. */
@@ -156,9 +176,17 @@ public record Rows(List<Column> columns, List<List<@Nullable Object>> values, bo
         return bytes;
     }
 
+    long count() {
+        return values.size() + (overflow == null ? 0 : overflow.count());
+    }
+
     /** @param maxRows 0 for no limit */
     public Rows limitedTo(long maxRows) {
-        boolean isReached = maxRows > 0 && maxRows <= values.size();
-        return isReached ? new Rows(columns, values.subList(0, (int) maxRows), true) : this;
+        if (maxRows == 0 || maxRows > count()) {
+            return this;
+        }
+        int onHeap = (int) Math.min(maxRows, values.size());
+        Overflow rest = overflow == null ? null : overflow.limitedTo(maxRows - onHeap);
+        return new Rows(columns, values.subList(0, onHeap), /* hasReachedMaxRows= */ true, rest);
     }
 }

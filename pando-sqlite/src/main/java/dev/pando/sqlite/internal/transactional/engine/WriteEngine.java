@@ -270,9 +270,8 @@ public final class WriteEngine {
     private @Nullable Rows execute(
             Compiled statement, List<@Nullable Object> values, SchemaFacts facts, boolean keepsRows)
             throws SQLException {
-        ParsedSql sql = statement.parsed;
         // With statistics, a plan depends on what date('now') was when the statement was compiled.
-        try (Compiled fresh = facts.hasStatistics() ? new Compiled(link.connection, sql.text(), sql) : null) {
+        try (Compiled fresh = facts.hasStatistics() ? statement.recompile() : null) {
             Compiled running = Objects.requireNonNullElse(fresh, statement);
             Rows rows = null;
             isInterruptible = true;
