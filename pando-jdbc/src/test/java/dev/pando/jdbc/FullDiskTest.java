@@ -75,7 +75,7 @@ final class FullDiskTest {
             }
         }
 
-        /** A command that changes no row leaves its request key in memory, until the checkpoint tries to store it. */
+        /** A command that changes no row leaves its request key in memory, where a failed checkpoint leaves it. */
         private static void losesNoRecordInAFailedCheckpoint(SmallDisk disk) throws Exception {
             String url = urlOn(disk);
             Member member = PandoDriver.start(url, SqlService.options(url).segmentBytes(1 << 20));

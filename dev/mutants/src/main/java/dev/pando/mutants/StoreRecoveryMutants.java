@@ -103,8 +103,8 @@ final class StoreRecoveryMutants {
                     SQLITE.edit("internal/transactional/RecordedDatabase", "return spareBytes > 0;", "return true;")),
             Mutant.of(
                     "driver-checkpoint-loses-records",
-                    "A checkpoint that fails forgets the unsaved records.",
-                    JDBC.edit("internal/store/DriverStore", "restoreRecords.run();", "")),
+                    "A checkpoint lacks the unsaved records.",
+                    JDBC.edit("internal/store/DriverStore", "empty, records.unsavedChanges()", "empty")),
             Mutant.of(
                     "driver-exit-forgets-own-options",
                     "A shutdown hook cannot restart a member that the application has started.",

@@ -5,43 +5,83 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps changed records in memory until the store needs its writing connection anyway. Otherwise each renewal of the
- * lock would roll back the holder's uncommitted statements on the {@link SharedWriter}. For the state machine thread.
+ * lock would roll back the holder's uncommitted statements on the {@link SharedWriter}. Only {@link #save} waits for
+ * that connection. For the state machine thread.
  */
 final class DeferredRecords implements Records {
-    private static final int MAX_UNSAVED = 1_000;
+    /** The number of unsaved records at which the store saves them, once no draft is in the way. */
+    static final int MAX_UNSAVED = 1_000;
 
-    private final Records stored;
+    private final Records onWriter;
+    private final Records committed;
     private final SharedWriter writer;
 
     /** A null value stands for a deletion. */
-    private final Map<String, byte @Nullable []> unsaved = new HashMap<>();
+    private final NavigableMap<String, byte @Nullable []> unsaved = new TreeMap<>();
 
-    DeferredRecords(Records stored, SharedWriter writer) {
+    /** @param committed reads the stored records on a connection of its own */
+    DeferredRecords(Records onWriter, Records committed, SharedWriter writer) {
+        this.onWriter = onWriter;
+        this.committed = committed;
         this.writer = writer;
-        this.stored = stored;
+    }
+
+    private Records stored() {
+        return writer.isReserved() ? onWriter : committed;
     }
 
     @Override
     public byte @Nullable [] read(String name) {
-        return unsaved.containsKey(name)
-                ? unsaved.get(name)
-                : writer.<byte @Nullable []>locked(() -> stored.read(name));
+        return unsaved.containsKey(name) ? unsaved.get(name) : stored().read(name);
     }
 
     @Override
     public List<String> list(String from, int limit) {
-        save();
-        return writer.locked(() -> stored.list(from, limit));
+        Set<String> names = new TreeSet<>(listUnchanged(from, limit));
+        unsaved.tailMap(from).entrySet().stream()
+                .filter(entry -> entry.getValue() != null)
+                .limit(limit)
+                .forEach(entry -> names.add(entry.getKey()));
+        return names.stream().limit(limit).toList();
+    }
+
+    /** Returns the first stored names that have no unsaved change: at least {@code limit}, if there are that many. */
+    private List<String> listUnchanged(String from, int limit) {
+        List<String> names = new ArrayList<>();
+        String next = from;
+        while (names.size() < limit) {
+            List<String> page = stored().list(next, limit);
+            page.stream().filter(name -> !unsaved.containsKey(name)).forEach(names::add);
+            if (page.size() < limit) {
+                break;
+            }
+            next = page.getLast() + '\0'; // the least name after this page
+        }
+        return names;
     }
 
     @Override
     public void write(Map<String, byte[]> written, List<String> deleted) {
         unsaved.putAll(written);
-        deleted.forEach(name -> unsaved.put(name, null));
+        deleted.forEach(this::delete);
+    }
+
+    /** Forgets a record that was never stored, so that deletions do not pile up while a save is postponed. */
+    private void delete(String name) {
+        if (unsaved.containsKey(name) && stored().read(name) == null) {
+            unsaved.remove(name);
+        } else {
+            unsaved.put(name, null);
+        }
     }
 
     boolean hasUnsaved() {
@@ -52,10 +92,18 @@ final class DeferredRecords implements Records {
         return unsaved.size() >= MAX_UNSAVED;
     }
 
-    /** Call before {@link #save}. Returns a task that marks the records of that save as unsaved again. */
-    Runnable undoOfSave() {
-        Map<String, byte @Nullable []> before = new HashMap<>(unsaved);
-        return () -> unsaved.putAll(before);
+    /** Returns a task that makes the changes which are unsaved now. Any thread may run it. */
+    Consumer<Records> unsavedChanges() {
+        Map<String, byte[]> written = new HashMap<>();
+        List<String> deleted = new ArrayList<>();
+        unsaved.forEach((name, value) -> {
+            if (value == null) {
+                deleted.add(name);
+            } else {
+                written.put(name, value);
+            }
+        });
+        return target -> target.write(written, deleted);
     }
 
     /** Reserves the writer, which the store releases at the end of the batch. */
@@ -63,17 +111,7 @@ final class DeferredRecords implements Records {
         if (!hasUnsaved()) {
             return;
         }
-        Map<String, byte[]> written = new HashMap<>();
-        List<String> deleted = new ArrayList<>();
-        for (String name : unsaved.keySet()) {
-            byte[] value = unsaved.get(name);
-            if (value == null) {
-                deleted.add(name);
-            } else {
-                written.put(name, value);
-            }
-        }
-        writer.reserve().records().write(written, deleted);
+        unsavedChanges().accept(writer.reserve().records());
         unsaved.clear();
     }
 }

@@ -90,7 +90,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
         writer = new SharedWriter(database, this::head);
         snapshots = new Snapshots(database::openForReading);
         exports = new Exports(snapshots);
-        records = new DeferredRecords(database.records(), writer);
+        records = new DeferredRecords(database.records(), database.openCommittedRecords(), writer);
         byte[] storedLock = records.read(LOCK);
         lock = storedLock == null ? WriteLock.FREE : WriteLock.decode(storedLock);
         batchLock = lock;
@@ -245,7 +245,10 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
     /** A batch that only changes the lock leaves the database and any draft alone. */
     @Override
     public void endBatch() {
-        if (writer.isReserved() || records.isFull()) {
+        if (records.isFull()) {
+            writer.reserveIfUnused();
+        }
+        if (writer.isReserved()) {
             save();
             hasCommit = false;
         }
@@ -318,26 +321,13 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
         return database.beginBrowse(request);
     }
 
+    /** Adds the unsaved records to the copy, so it leaves the writer and any draft alone. */
     @Override
     public Callable<Set<Path>> checkpoint(Path empty) {
-        return writer.locked(() -> {
-            saveBetweenBatches();
-            return database.checkpoint(empty);
-        });
-    }
-
-    /** A failed checkpoint halts nothing, so after a failure the store must be as it was. */
-    private void saveBetweenBatches() {
-        Runnable restoreRecords = records.undoOfSave();
-        try {
-            save();
-        } catch (RuntimeException e) {
-            restoreRecords.run();
-            writer.reserve().discardRecords();
-            snapshots.afterChange(database.schemaReloads());
-            writer.release();
-            throw e;
+        if (hasCommit) {
+            throw new IllegalStateException("A checkpoint cannot begin before the batch has ended.");
         }
+        return database.checkpoint(empty, records.unsavedChanges());
     }
 
     /** The member may keep the file, so it must have all records. A batch that has failed is never committed. */

@@ -183,7 +183,7 @@ public final class SharedWriter {
     // The state machine thread
 
     /** Runs work under the mutex, without rolling back a draft that is in the connection. */
-    <T extends @Nullable Object> T locked(Supplier<T> work) {
+    private <T extends @Nullable Object> T locked(Supplier<T> work) {
         mutex.lock();
         try {
             return work.get();
@@ -206,6 +206,21 @@ public final class SharedWriter {
             });
         }
         return database;
+    }
+
+    /** Reserves the connection, unless that would wait for another thread or roll back its work. */
+    void reserveIfUnused() {
+        boolean isLocked = mutex.tryLock();
+        if (!isLocked) {
+            return;
+        }
+        try {
+            if (base == null) {
+                isReserved = true;
+            }
+        } finally {
+            mutex.unlock();
+        }
     }
 
     /** Ends the reservation. Not called after a failed batch, so that no draft builds on half a commit. */

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,8 @@ public final class Link implements AutoCloseable {
     private final boolean isReadOnly;
     private final Map<String, PreparedStatement> prepared = new HashMap<>();
 
-    private long schemaReloads;
+    /** Other threads read it, to decide whether their connections are outdated. */
+    private final AtomicLong schemaReloads = new AtomicLong();
 
     /** Whether SQLite has begun a commit whose end {@link Links} has not learned yet. */
     private boolean isCommitting;
@@ -151,12 +153,12 @@ public final class Link implements AutoCloseable {
     /** Makes SQLite load its schema and its statistics again. A running statement fails when it next opens a table. */
     public void reloadSchema() {
         set("writable_schema = RESET");
-        schemaReloads++;
+        schemaReloads.incrementAndGet();
     }
 
     /** Counts the calls of {@link #reloadSchema}. Other connections do not notice new statistics by themselves. */
     public long schemaReloads() {
-        return schemaReloads;
+        return schemaReloads.get();
     }
 
     void collationFailed(String name, Throwable thrown) {

@@ -102,6 +102,11 @@ public final class Links implements AutoCloseable {
         return extended(open(file.toUri().toASCIIString() + "?immutable=1", /* isReadOnly= */ true));
     }
 
+    /** Opens a file that no other connection has open. */
+    public Link openCopyForWriting(Path file) {
+        return extended(open(file.toUri().toASCIIString(), /* isReadOnly= */ false));
+    }
+
     /** Opens an empty database, without the {@link Extensions}. */
     public Link openInMemory() {
         return open(":memory:", /* isReadOnly= */ false);

@@ -1,5 +1,6 @@
 package dev.pando.sqlite.internal.files;
 
+import dev.pando.service.store.Records;
 import dev.pando.sqlite.internal.connection.Link;
 import dev.pando.sqlite.internal.connection.Links;
 import dev.pando.storage.DiskFullException;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.sqlite.core.Codes;
 import org.sqlite.core.DB;
 
@@ -63,6 +65,15 @@ public final class Checkpoints {
 
     /** Pins the state, and returns the task that copies it. */
     public Callable<Set<Path>> begin(Path target) {
+        return beginCopy(target, () -> {});
+    }
+
+    /** Like {@link #begin(Path)}, and the task also changes the records of the copy. */
+    public Callable<Set<Path>> begin(Path target, Consumer<Records> changes) {
+        return beginCopy(target, () -> changeRecords(target, changes));
+    }
+
+    private Callable<Set<Path>> beginCopy(Path target, Runnable afterCopy) {
         Link source = links.openForReading(file).setUp(Link::pin);
         isCopying = true;
         return () -> {
@@ -72,6 +83,7 @@ public final class Checkpoints {
             } finally {
                 isCopying = false;
             }
+            afterCopy.run();
             try (Link copy = links.openCopy(target)) {
                 StructureCheck.verify(copy);
             }
@@ -107,6 +119,16 @@ public final class Checkpoints {
             written.getFD().sync();
         } catch (IOException e) {
             failures.add(e);
+        }
+    }
+
+    private void changeRecords(Path target, Consumer<Records> changes) {
+        try (Link copy = links.openCopyForWriting(target)) {
+            copy.set("locking_mode = EXCLUSIVE"); // needs no -shm file
+            copy.run("BEGIN");
+            changes.accept(new RecordTable(copy, () -> {}));
+            copy.run("COMMIT");
+            copy.run("PRAGMA main.wal_checkpoint(TRUNCATE)"); // closing would move the log too, but ignore a failure
         }
     }
 

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The table {@code pando_records}, which holds a service's own data. Runs on the state machine thread. */
+/** The table {@code pando_records}, which holds a service's own data. One thread uses it at a time. */
 public final class RecordTable implements Records {
     private final Link link;
     private final Runnable begin;

@@ -29,6 +29,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 
 /**
  * One database file of a transactional service, with the operations of an {@link EffectStore} apart from migrations.
@@ -74,6 +75,7 @@ public final class RecordedDatabase implements AutoCloseable {
         writerLinks.protect(file, link);
         batch = new EvaluationTransaction(engine);
         readerLinks = writerLinks.forReaders();
+        context.closeIfFactoryFails(readerLinks);
         readers = new Readers(readerLinks, file, link, SqlClassifier::classify);
         checkpoints = new Checkpoints(readerLinks, file, link);
         records = new RecordTable(link, this::beginApplying);
@@ -276,6 +278,11 @@ public final class RecordedDatabase implements AutoCloseable {
         return records;
     }
 
+    /** Opens a connection on which the committed records can be read while another thread uses the writer. */
+    public Records openCommittedRecords() {
+        return new RecordTable(openForReading(), () -> {});
+    }
+
     public void endBatch() {
         requireNoEvaluation();
         commitApplied();
@@ -283,11 +290,6 @@ public final class RecordedDatabase implements AutoCloseable {
         readers.endVersion();
         checkpoints.limitWriteAheadLog();
         checkpoints.shrinkFile();
-    }
-
-    /** Undoes the records that were written since the last batch, after their commit has failed. */
-    public void discardRecords() {
-        engine.rollBack();
     }
 
     private void beginApplying() {
@@ -320,6 +322,15 @@ public final class RecordedDatabase implements AutoCloseable {
 
     public Callable<Set<Path>> checkpoint(Path empty) {
         return checkpoints.begin(empty.resolve(DatabaseFiles.DATA));
+    }
+
+    /**
+     * Like {@link #checkpoint(Path)}, and changes the records of the copy. Another thread may use the writer meanwhile.
+     *
+     * @param changes runs in the returned task
+     */
+    public Callable<Set<Path>> checkpoint(Path empty, Consumer<Records> changes) {
+        return checkpoints.begin(empty.resolve(DatabaseFiles.DATA), changes);
     }
 
     @Override
