@@ -89,6 +89,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
         database = new RecordedDatabase(context, DatabaseFiles.DATA, options);
         writer = new SharedWriter(database, this::head);
         snapshots = new Snapshots(database::openForReading);
+        database.onLargeLog(snapshots::unpinIdle);
         exports = new Exports(snapshots);
         records = new DeferredRecords(database.records(), database.openCommittedRecords(), writer);
         byte[] storedLock = records.read(LOCK);

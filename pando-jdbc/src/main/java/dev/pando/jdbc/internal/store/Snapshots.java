@@ -116,6 +116,14 @@ public final class Snapshots {
         }
     }
 
+    /** Lets go of the write-ahead log while the database is idle. The next snapshots pin the same state again. */
+    synchronized void unpinIdle() {
+        if (!isChanging()) {
+            beforeChange();
+            afterChange(schemaReloads);
+        }
+    }
+
     synchronized void afterChange(long writerReloads) {
         schemaReloads = writerReloads;
         changes.incrementAndGet();

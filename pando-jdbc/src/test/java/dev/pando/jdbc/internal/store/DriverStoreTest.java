@@ -10,6 +10,7 @@ import dev.pando.service.store.Attempt;
 import dev.pando.service.store.Records;
 import dev.pando.service.store.SharedStore;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
+import dev.pando.sqlite.internal.transactional.Recording;
 import dev.pando.testsupport.RealClock;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -18,8 +19,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -225,5 +228,24 @@ final class DriverStoreTest {
         store.writer.discard(borrower);
         store.endBatch();
         assertThat(records.hasUnsaved()).isFalse();
+    }
+
+    @Test
+    void idleSnapshotConnectionDoesNotKeepALargeLog() throws Exception {
+        CompletableFuture<Thread> mover = new CompletableFuture<>();
+        CompletableFuture<Boolean> isPinned = new CompletableFuture<>();
+        store.writer.reserve().onLargeLog(() -> {
+            mover.complete(Thread.currentThread());
+            isPinned.join();
+        });
+        store.records().write(Map.of("large", new byte[33 << 20]), List.of());
+        store.endBatch();
+        Thread thread = mover.get(RealClock.TIMEOUT_MS, TimeUnit.MILLISECONDS);
+
+        store.snapshots.take(new Recording.State(false, 0, 0, 0), () -> false).removeUser();
+        isPinned.complete(true);
+
+        assertThat(thread.join(RealClock.TIMEOUT)).isTrue();
+        assertThat(dir.resolve("data.db-wal")).isEmptyFile();
     }
 }

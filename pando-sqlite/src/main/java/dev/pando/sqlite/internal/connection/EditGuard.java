@@ -143,6 +143,11 @@ final class EditGuard {
         return index.framesToMove();
     }
 
+    /** See {@link WalIndex#unmovedBytes}. The value is as old as that of {@link #framesToMove}. */
+    synchronized long unmovedBytes() {
+        return index.unmovedBytes();
+    }
+
     /** Called before the store writes to the database file, which would hide an earlier edit. */
     synchronized void beforeMove() {
         compare(Scope.CONTENT);

@@ -29,6 +29,9 @@ public final class Link implements AutoCloseable {
     public final TrackingConnection connection;
     public final Links links;
 
+    /** Matters only on the connection that changes a database. */
+    public final WriteGate gate = new WriteGate();
+
     private final boolean isReadOnly;
     private final Map<String, PreparedStatement> prepared = new HashMap<>();
 
@@ -97,6 +100,12 @@ public final class Link implements AutoCloseable {
         } finally {
             endCommit();
         }
+    }
+
+    /** Begins a transaction that may write. The caller must leave the {@link #gate} after it. */
+    public void beginWriting() {
+        gate.enter();
+        run("BEGIN");
     }
 
     /** Notes a commit of the store, so that it does not count as an edit by another program. */

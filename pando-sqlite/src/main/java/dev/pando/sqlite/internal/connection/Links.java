@@ -182,6 +182,11 @@ public final class Links implements AutoCloseable {
         return Objects.requireNonNull(guard).framesToMove();
     }
 
+    /** Returns the size of the pages in a protected database's write-ahead log that have not been moved. */
+    public long unmovedBytes() {
+        return Objects.requireNonNull(guard).unmovedBytes();
+    }
+
     /** Runs a WAL checkpoint on a protected database, so that its writes do not count as an edit. */
     public <T> T whileMovingLog(Supplier<T> move) {
         EditGuard current = Objects.requireNonNull(guard);

@@ -77,6 +77,16 @@ final class WalIndex implements AutoCloseable {
         return header.getInt(MOVED_FRAMES_OFFSET) == frames() ? 0 : frames();
     }
 
+    /** Returns the size of the pages in the log that the database lacks. */
+    long unmovedBytes() {
+        return Math.max(0, frames() - header.getInt(MOVED_FRAMES_OFFSET)) * pageBytes();
+    }
+
+    private long pageBytes() {
+        int encodedSize = header.getChar(PAGE_SIZE_OFFSET);
+        return encodedSize == 1 ? MAX_PAGE_BYTES : encodedSize;
+    }
+
     private int frames() {
         return header.getInt(FRAME_COUNT_OFFSET);
     }
@@ -94,9 +104,7 @@ final class WalIndex implements AutoCloseable {
 
     /** Returns whether the log lacks the end of the last commit. */
     boolean hasShortLog() throws IOException {
-        int encodedSize = header.getChar(PAGE_SIZE_OFFSET);
-        long pageBytes = encodedSize == 1 ? MAX_PAGE_BYTES : encodedSize;
-        long neededBytes = LOG_HEADER_BYTES + frames() * (FRAME_HEADER_BYTES + pageBytes);
+        long neededBytes = LOG_HEADER_BYTES + frames() * (FRAME_HEADER_BYTES + pageBytes());
         return frames() > 0 && log.length() < neededBytes && isStillCurrent();
     }
 

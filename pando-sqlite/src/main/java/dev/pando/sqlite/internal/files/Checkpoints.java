@@ -3,10 +3,8 @@ package dev.pando.sqlite.internal.files;
 import dev.pando.service.store.Records;
 import dev.pando.sqlite.internal.connection.Link;
 import dev.pando.sqlite.internal.connection.Links;
-import dev.pando.storage.DiskFullException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -19,11 +17,11 @@ import org.sqlite.core.DB;
 
 /**
  * Copies the database for Pando's checkpoints, and bounds SQLite's write-ahead log, which grows while an older state is
- * being read. Runs on the state machine thread, except for the copying.
+ * being read. Runs on the state machine thread, except for the copying and the {@link LogMover}'s thread.
  *
  * <p>If queries of more than 2 s always overlap, the write-ahead log keeps growing until they pause.
  */
-public final class Checkpoints {
+public final class Checkpoints implements AutoCloseable {
     public static final int BATCHES_PER_LOG_CHECK = 16;
 
     /** How long commands wait for the running queries. It is below the time after which a state machine is stuck. */
@@ -32,14 +30,13 @@ public final class Checkpoints {
     /** The length of the write-ahead log at which SQLite would move it by default. */
     private static final int FRAMES_WORTH_MOVING = 1_000;
 
-    private static final String MOVE_LOG = "PRAGMA main.wal_checkpoint(PASSIVE)";
-
     private static final int PAGES_PER_SYNC = 1_024;
     private static final int PAGES_WORTH_SHRINKING = 64;
 
     private final Links links;
     private final Path file;
     private final Link writer;
+    private final LogMover mover;
 
     /** While this is set, the writer leaves the log alone, because the copying task moves it when it ends. */
     private volatile boolean isCopying;
@@ -48,6 +45,9 @@ public final class Checkpoints {
 
     /** The size of the log at which commands next wait for the running queries. */
     private long waitAtBytes = Link.LOG_LIMIT_BYTES;
+
+    /** The size of the log after the last batch that left it to the mover. */
+    private long lastLogBytes;
 
     /** The largest size of the database since its file was last shrunk. */
     private long peakPages;
@@ -59,8 +59,18 @@ public final class Checkpoints {
         this.links = links;
         this.file = file;
         this.writer = writer;
+        this.mover = new LogMover(links, file, writer.gate);
         writer.set("busy_timeout = " + READER_WAIT_MS);
         peakPages = writer.count("PRAGMA page_count");
+    }
+
+    /**
+     * Registers a pool of idle connections that stay pinned, and so would keep a large log from shrinking.
+     *
+     * @param unpinIdle runs repeatedly on another thread, until the log has shrunk
+     */
+    public void onLargeLog(Runnable unpinIdle) {
+        mover.onLargeLog(unpinIdle);
     }
 
     /** Pins the state, and returns the task that copies it. */
@@ -134,46 +144,48 @@ public final class Checkpoints {
 
     /** Moves the log that has grown during the copy into the database, so that no command has to. */
     private void catchUp(Link source) {
-        try (Link mover = links.openForWriting(file)) {
-            mover.set("synchronous = OFF");
+        try (Link link = mover.open()) {
             source.close();
-            long unused = links.whileMovingLog(() -> mover.count(MOVE_LOG));
+            mover.move(link);
         }
-    }
-
-    /** Replaces SQLite's automatic WAL checkpoint, and like that ignores a failure, which loses nothing. */
-    private void moveLog() {
-        boolean unused = links.whileMovingLog(() -> {
-            try {
-                writer.execute(MOVE_LOG);
-                return true;
-            } catch (SQLException e) {
-                return false;
-            }
-        });
     }
 
     /**
      * SQLite reuses its log only at a moment without readers, which overlapping queries never leave. No query begins
      * while this method waits for that moment. If a query outlasts the wait, the next one comes at twice the size.
+     * Called between the writer's transactions.
      */
     public void limitWriteAheadLog() {
         batches++;
-        if (isCopying) {
+        writer.gate.leave();
+        if (mover.isRunning() || mover.hasMuchToMove()) {
+            leaveLogToMover();
+        } else if (!isCopying && links.framesToMove() >= FRAMES_WORTH_MOVING) {
+            mover.move(writer);
+        }
+        if (isCopying || batches % BATCHES_PER_LOG_CHECK != 0) {
             return;
         }
-        if (links.framesToMove() >= FRAMES_WORTH_MOVING) {
-            moveLog();
-        }
-        if (batches % BATCHES_PER_LOG_CHECK != 0) {
-            return;
-        }
-        long bytes = logBytes();
+        long bytes = mover.logBytes();
         if (bytes < Link.LOG_LIMIT_BYTES) {
             waitAtBytes = Link.LOG_LIMIT_BYTES;
         } else if (bytes >= waitAtBytes) {
-            boolean unused = truncateLog();
-            waitAtBytes = Math.max(Link.LOG_LIMIT_BYTES, 2 * logBytes());
+            boolean unused = mover.truncate(writer);
+            waitAtBytes = Math.max(Link.LOG_LIMIT_BYTES, 2 * mover.logBytes());
+        }
+    }
+
+    /** Commands still wait for a gap once small commits have doubled the log, because the mover cannot make one. */
+    private void leaveLogToMover() {
+        long bytes = mover.logBytes();
+        boolean isRunning = mover.isRunning();
+        boolean isLargeBatch = bytes - lastLogBytes > LogMover.SMALL_LOG_BYTES;
+        lastLogBytes = bytes;
+        if (!isRunning || isLargeBatch) {
+            waitAtBytes = Math.max(waitAtBytes, 2 * bytes);
+        }
+        if (!isRunning) {
+            mover.start();
         }
     }
 
@@ -190,7 +202,7 @@ public final class Checkpoints {
      * log. If a query is in the way, the next call tries again.
      */
     public void shrinkFile() {
-        if (!hasFreedPages || isCopying) {
+        if (!hasFreedPages || isCopying || mover.isRunning()) {
             return;
         }
         long pages = writer.count("PRAGMA page_count");
@@ -199,26 +211,16 @@ public final class Checkpoints {
             return;
         }
         writer.set("busy_timeout = 0");
-        boolean isTruncated = truncateLog();
+        boolean isTruncated = mover.truncate(writer);
         writer.set("busy_timeout = " + READER_WAIT_MS);
         if (isTruncated) {
             peakPages = pages;
         }
     }
 
-    /** Moves the log into the database. Returns false if a query or a full disk is in the way, which loses nothing. */
-    private boolean truncateLog() {
-        try {
-            return links.whileMovingLog(() -> writer.count("PRAGMA main.wal_checkpoint(TRUNCATE)")) == 0;
-        } catch (UncheckedIOException e) {
-            if (e.getCause() instanceof DiskFullException) {
-                return false;
-            }
-            throw e;
-        }
-    }
-
-    private long logBytes() {
-        return Path.of(file + "-wal").toFile().length();
+    /** Ends the work on a large log. Call it before closing the connections. */
+    @Override
+    public void close() {
+        mover.close();
     }
 }

@@ -26,9 +26,10 @@ final class DatabaseParts implements AutoCloseable {
         writer = new Writer(links, file);
         links.protect(file, writer.link);
         migrations = new Migrations(writer, steps);
-        records = new RecordTable(writer.link, () -> writer.link.run("BEGIN"));
+        records = new RecordTable(writer.link, writer.link::beginWriting);
         readers = new Readers(links, file, writer.link, DatabaseParts::asChecked);
         checkpoints = new Checkpoints(links, file, writer.link);
+        checkpoints.onLargeLog(readers::endVersion);
     }
 
     /** A {@link Session} has already checked the SQL, and needs no classification. */
@@ -38,6 +39,7 @@ final class DatabaseParts implements AutoCloseable {
 
     @Override
     public void close() {
+        checkpoints.close();
         links.close();
     }
 }

@@ -108,7 +108,10 @@ public final class SqliteStore implements Store<Connection, Connection>, Browsab
 
     @Override
     public <T> T inspect(Work<Connection, T> work) throws Exception {
-        return readable().writer.inspect(work);
+        Writer writer = readable().writer;
+        T result = writer.inspect(work);
+        writer.link.gate.leave(); // no end of a batch may follow
+        return result;
     }
 
     @Override

@@ -91,7 +91,7 @@ final class Writer {
     }
 
     private void begin() {
-        link.run("BEGIN");
+        link.beginWriting();
         isInTransaction = true;
     }
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Hundreds of queries may have begun, but only a few threads run them. All queries that begin between two commits
  * therefore share one {@link Version}, which needs only a connection for each thread. Called on the state machine
- * thread; any thread may run and close the reads.
+ * thread; any thread may run and close the reads, and end a version.
  */
 public final class Readers {
     private static final int MAX_IDLE = 32;
@@ -39,7 +39,7 @@ public final class Readers {
     private final Function<String, ParsedSql> parser;
     private final Deque<Reader> idle = new LinkedBlockingDeque<>(MAX_IDLE);
 
-    /** Null if no query has begun since the last commit. */
+    /** Null if no query has begun since the last commit. Guarded by this. */
     private @Nullable Version current;
 
     /** @param writer the only connection that changes the file */
@@ -51,7 +51,7 @@ public final class Readers {
         writer.onCommit(this::endVersion);
     }
 
-    public <T> ConcurrentQueryable.Read<T> begin(Store.Work<Reader, T> work) {
+    public synchronized <T> ConcurrentQueryable.Read<T> begin(Store.Work<Reader, T> work) {
         if (current == null) {
             current = new Version();
         }
@@ -69,7 +69,7 @@ public final class Readers {
     }
 
     /** Gives later queries a new version, and stops holding the write-ahead log once the earlier ones have ended. */
-    public void endVersion() {
+    public synchronized void endVersion() {
         Version ended = current;
         current = null;
         if (ended != null) {

@@ -78,6 +78,7 @@ public final class RecordedDatabase implements AutoCloseable {
         context.closeIfFactoryFails(readerLinks);
         readers = new Readers(readerLinks, file, link, SqlClassifier::classify);
         checkpoints = new Checkpoints(readerLinks, file, link);
+        checkpoints.onLargeLog(readers::endVersion);
         records = new RecordTable(link, this::beginApplying);
     }
 
@@ -113,7 +114,7 @@ public final class RecordedDatabase implements AutoCloseable {
             return batch.inspect(attempt, newKeyCheck(/* isMigration= */ false), lookup);
         } finally {
             if (isAlone) {
-                batch.rollBack();
+                endEvaluation();
             }
         }
     }
@@ -126,7 +127,7 @@ public final class RecordedDatabase implements AutoCloseable {
         try {
             return batch.evaluate(attempt, newKeyCheck(/* isMigration= */ true), work);
         } finally {
-            batch.rollBack();
+            endEvaluation();
         }
     }
 
@@ -183,6 +184,11 @@ public final class RecordedDatabase implements AutoCloseable {
         return readerLinks.openForReading(file);
     }
 
+    /** See {@link Checkpoints#onLargeLog}. */
+    public void onLargeLog(Runnable unpinIdle) {
+        checkpoints.onLargeLog(unpinIdle);
+    }
+
     /** See {@link Link#schemaReloads}. */
     public long schemaReloads() {
         return link.schemaReloads();
@@ -218,7 +224,14 @@ public final class RecordedDatabase implements AutoCloseable {
             link.links.requireOwnContent();
         }
         link.links.requireIntact();
+        endEvaluation();
+    }
+
+    private void endEvaluation() {
         batch.rollBack();
+        if (!engine.isInTransaction()) {
+            link.gate.leave();
+        }
     }
 
     public void apply(byte[] changes, long dateMs) {
@@ -335,6 +348,7 @@ public final class RecordedDatabase implements AutoCloseable {
 
     @Override
     public void close() {
+        checkpoints.close();
         try {
             readerLinks.close();
         } finally {

@@ -173,38 +173,32 @@ final class CheckpointsTest {
         }
     }
 
+    /** Each commit and the rest of the log are small, so only the end of a batch truncates. */
     @Test
     @Tag("slow")
-    void writeAheadLogIsTruncatedEachTimeItReachesItsLimit() throws Exception {
+    void writeAheadLogOfOverlappingQueriesIsTruncatedEachTimeItReachesItsLimit() throws Exception {
         try (TestStore db = new TestStore(live, DATABASE).at(0)) {
-            assertThat(logBytesAfterLargeWrite(db)).isZero();
-            assertThat(logBytesAfterLargeWrite(db)).isZero();
-        }
-    }
+            for (int round = 0; round < 2; round++) {
+                ConcurrentQueryable.Read<String> earlier = beginCount(db);
+                for (int i = 1; i < Checkpoints.BATCHES_PER_LOG_CHECK; i++) {
+                    db.command("INSERT INTO t VALUES (zeroblob(5 << 20))");
+                    ConcurrentQueryable.Read<String> later = beginCount(db);
+                    earlier.close();
+                    earlier = later;
+                    db.store.endBatch();
+                }
+                earlier.close();
+                assertThat(logBytes()).isGreaterThan(Link.LOG_LIMIT_BYTES);
 
-    @Test
-    @Tag("slow")
-    void queryThatOutlastsTheWaitKeepsItsStateAndOnlyDelaysTheTruncation() throws Exception {
-        try (TestStore db = new TestStore(live, DATABASE).at(0)) {
-            try (ConcurrentQueryable.Read<String> read =
-                    db.store.beginRead(connection -> TestStore.rows(connection, "SELECT count(*) FROM t"))) {
-                assertThat(logBytesAfterLargeWrite(db)).isGreaterThan(Link.LOG_LIMIT_BYTES);
-                assertThat(read.run()).isEqualTo("0");
+                db.store.endBatch();
+
+                assertThat(logBytes()).isZero();
             }
-            db.command("INSERT INTO t VALUES ('moves the log')");
-            db.store.endBatch();
-            db.command("INSERT INTO t VALUES ('reuses the log')");
-
-            assertThat(logBytes()).isLessThan(Link.LOG_LIMIT_BYTES);
         }
     }
 
-    private long logBytesAfterLargeWrite(TestStore db) throws Exception {
-        db.command("INSERT INTO t VALUES (zeroblob(" + Link.LOG_LIMIT_BYTES + "))");
-        for (int i = 0; i < Checkpoints.BATCHES_PER_LOG_CHECK; i++) {
-            db.store.endBatch();
-        }
-        return logBytes();
+    private static ConcurrentQueryable.Read<String> beginCount(TestStore db) {
+        return db.store.beginRead(connection -> TestStore.rows(connection, "SELECT count(*) FROM t"));
     }
 
     private long logBytes() {

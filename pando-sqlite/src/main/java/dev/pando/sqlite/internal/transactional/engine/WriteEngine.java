@@ -121,7 +121,7 @@ public final class WriteEngine {
         if (keyTriggers != null) { // a rollback of the transaction must not undo this
             keyTriggers.update(schema.facts(), /* mayChange= */ true);
         }
-        link.run("BEGIN");
+        link.beginWriting();
         isInTransaction = true;
     }
 
