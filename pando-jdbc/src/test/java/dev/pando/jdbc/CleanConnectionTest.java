@@ -330,12 +330,13 @@ final class CleanConnectionTest {
     }
 
     @Test
-    void endlessQueryLosesTheLockAndEndsWithItsMember() throws Exception {
+    void runningQueryKeepsTheLockAndEndsWithItsMember() throws Exception {
         elsewhere(() -> rows(db, "BEGIN IMMEDIATE")).get();
         Future<String> endless = elsewhere(() -> rows(db, ENDLESS));
         Sql.awaitRunningQuery();
 
-        assertThat(rows(other, "UPDATE t SET v = 2 RETURNING v")).isEqualTo("2");
+        // The wait lasts for ten leases.
+        failsWith(SERIALIZATION_FAILURE, () -> rows(other, "PRAGMA busy_timeout = 2000", "UPDATE t SET v = 2"));
         assertThat(endless).isNotDone();
 
         source.close();

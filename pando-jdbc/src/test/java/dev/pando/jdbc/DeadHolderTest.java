@@ -1,19 +1,12 @@
 package dev.pando.jdbc;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.PandoClient;
-import dev.pando.Status;
-import dev.pando.service.tools.RemoteService;
-import dev.pando.testsupport.ChildJvm;
-import dev.pando.testsupport.RealClock;
 import dev.pando.testsupport.ReservedPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -49,7 +42,7 @@ final class DeadHolderTest {
     void start() throws IOException {
         List<String> peers = List.of(ports.address(), ports.address(), ports.address());
         for (String address : peers) {
-            writers.add(new Writer(address, "peers=" + String.join(",", peers) + "&advertise=" + address));
+            writers.add(newWriter(address, "peers=" + String.join(",", peers) + "&advertise=" + address));
         }
         for (Writer writer : writers) {
             writer.response();
@@ -157,91 +150,13 @@ final class DeadHolderTest {
 
     private Writer startReplica() throws IOException {
         String address = ports.address();
-        Writer replica = new Writer(address, "listen=" + address + "&read-replica=true&join=" + leader.address);
+        Writer replica = newWriter(address, "listen=" + address + "&read-replica=true&join=" + leader.address);
         writers.add(replica);
         replica.response();
         return replica;
     }
 
-    private final class Writer {
-        final String address;
-        private final String url;
-        private Process process;
-
-        Writer(String address, String clusterOptions) throws IOException {
-            this.address = address;
-            this.url = "jdbc:pando:" + dir.resolve("data" + writers.size()) + "?lease=10m&busy_timeout="
-                    + RealClock.TIMEOUT_MS + "&election-timeout=" + RealClock.ELECTION_TIMEOUT.toMillis() + "ms&"
-                    + clusterOptions;
-            launch();
-        }
-
-        void launch() throws IOException {
-            List<String> flags = List.of(
-                    "-XX:TieredStopAtLevel=1",
-                    "-XX:+UseSerialGC",
-                    "-Xmx256m",
-                    "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
-                    "-Dorg.sqlite.tmpdir=" + dir);
-            process = ChildJvm.builder(flags, WriterProcess.class, url)
-                    .redirectErrorStream(true)
-                    .start();
-        }
-
-        String ask(String request) throws IOException {
-            send(request);
-            return response();
-        }
-
-        void send(String request) throws IOException {
-            process.outputWriter(UTF_8).append(request).append('\n').flush();
-        }
-
-        String response() throws IOException {
-            StringBuilder skipped = new StringBuilder();
-            for (String line = nextLine(); line != null; line = nextLine()) {
-                if (line.startsWith("> ")) {
-                    return line.substring(2);
-                }
-                skipped.append(line).append('\n');
-            }
-            throw new AssertionError("The process has exited:\n" + skipped);
-        }
-
-        private String nextLine() throws IOException {
-            return process.inputReader(UTF_8).readLine();
-        }
-
-        void awaitWaiters(int count) {
-            await(client ->
-                    new RemoteService(client, "jdbc").describe().writeLock().waiting() == count);
-        }
-
-        void awaitUnreachable(Writer other) {
-            awaitStatus(status -> status.members().stream()
-                    .anyMatch(member -> member.address().equals(other.address)
-                            && member.state().equals("unreachable")));
-        }
-
-        void awaitStatus(Predicate<Status> condition) {
-            await(client -> condition.test(client.status()));
-        }
-
-        private void await(Predicate<PandoClient> condition) {
-            try (PandoClient client = PandoClient.connect(address)) {
-                while (!condition.test(client)) {
-                    Thread.yield();
-                }
-            }
-        }
-
-        void kill() {
-            process.destroyForcibly().onExit().join();
-        }
-
-        void signal(String name) throws Exception {
-            Process kill = new ProcessBuilder("kill", name, Long.toString(process.pid())).start();
-            assertThat(kill.waitFor()).isZero();
-        }
+    private Writer newWriter(String address, String clusterOptions) throws IOException {
+        return new Writer(dir.resolve("data" + writers.size()), address, "lease=10m&" + clusterOptions);
     }
 }

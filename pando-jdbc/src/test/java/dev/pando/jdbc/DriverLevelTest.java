@@ -2,15 +2,13 @@ package dev.pando.jdbc;
 
 import static dev.pando.jdbc.Sql.rows;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Raft;
-import dev.pando.jdbc.internal.store.DriverProvider;
-import dev.pando.jdbc.internal.store.DriverStore;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,21 +23,24 @@ final class DriverLevelTest {
     /** Starts the member, runs one statement, and returns the store's level before the member stops. */
     private int levelAfter(String sql, int maxLevel) throws SQLException {
         String url = "jdbc:pando:" + dir.resolve("data");
-        DriverProvider plain = (DriverProvider) PandoDriver.database(url);
-        AtomicReference<DriverStore> store = new AtomicReference<>();
-        DriverProvider observed = new DriverProvider(
-                plain.service(), plain.options(), plain.onOpen().andThen(store::set), plain.committedLevel());
-        PandoDriver.start(
-                url,
-                PandoDriver.service()
-                        .transactional(observed)
-                        .register(Raft.options().maxProtocolLevel(maxLevel)));
+        Preparations observer = new Preparations();
+        PandoDriver.start(url, observer.optionsFor(url, Raft.options().maxProtocolLevel(maxLevel)));
         try (Connection db = DriverManager.getConnection(url)) {
             rows(db, sql);
-            return store.get().protocolLevel();
+            return observer.store().protocolLevel();
         } finally {
             PandoDriver.stop(url);
         }
+    }
+
+    @Test
+    void largeTransactionIsRejectedWhileRelease07MayShareTheCluster() throws SQLException {
+        String large = "CREATE TABLE t AS SELECT '" + "x".repeat(800_000) + "' AS v";
+
+        assertThatThrownBy(() -> levelAfter(large, /* maxLevel= */ 6))
+                .hasMessageContaining("That limit ends at protocol level 7");
+
+        assertThat(levelAfter(large, /* maxLevel= */ 7)).isEqualTo(7);
     }
 
     @Test

@@ -33,7 +33,6 @@ final class DriverTest {
     private static final String SERIALIZATION_FAILURE = "40001";
     private static final String QUERY_CANCELED = "57014";
     private static final String CONNECTION_FAILURE = "08006";
-    private static final String LIMIT_EXCEEDED = "54000";
 
     @TempDir
     Path dir;
@@ -320,22 +319,6 @@ final class DriverTest {
 
         assertThat(rows(enforcing, "PRAGMA foreign_keys")).isEqualTo("0");
         assertThat(rows(db, "SELECT * FROM c")).isEqualTo("2 8 9");
-    }
-
-    @Test
-    void transactionFailsAtTheStatementThatPassesTheSizeLimit() throws SQLException {
-        db.setAutoCommit(false);
-        PreparedStatement insert = db.prepareStatement("INSERT INTO t (v) VALUES (?)");
-        insert.setString(1, "a".repeat(700_000));
-        insert.execute();
-        db.commit();
-        insert.setString(1, "b".repeat(700_000));
-        insert.execute();
-        insert.setString(1, "c".repeat(700_000));
-
-        failsWith(LIMIT_EXCEEDED, insert::execute);
-        failsWith(LIMIT_EXCEEDED, db::commit);
-        assertThat(rows(db, "SELECT count(*) FROM t")).isEqualTo("3");
     }
 
     @Test

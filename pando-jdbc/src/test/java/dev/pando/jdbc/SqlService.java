@@ -4,6 +4,7 @@ import static dev.pando.jdbc.Sql.rows;
 
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
+import dev.pando.jdbc.internal.store.DriverProvider;
 import dev.pando.service.Command;
 import dev.pando.service.Handlers;
 import dev.pando.service.Query;
@@ -22,7 +23,11 @@ final class SqlService {
     private SqlService() {}
 
     static Handlers<Connection, Connection> handlers(String url) {
-        return SERVICE.transactional(PandoDriver.database(url))
+        return handlers((DriverProvider) PandoDriver.database(url));
+    }
+
+    static Handlers<Connection, Connection> handlers(DriverProvider database) {
+        return SERVICE.transactional(database)
                 .onCommand(Run.class, (db, run) -> rows(db, run.sql()))
                 .onQuery(Read.class, (db, read) -> rows(db, read.sql()));
     }

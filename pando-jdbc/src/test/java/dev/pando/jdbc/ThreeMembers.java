@@ -1,6 +1,7 @@
 package dev.pando.jdbc;
 
 import dev.pando.Member;
+import dev.pando.Raft;
 import dev.pando.jdbc.internal.member.DriverUrl;
 import dev.pando.jdbc.internal.member.EmbeddedMember;
 import java.nio.file.Path;
@@ -15,14 +16,20 @@ import java.util.Properties;
 final class ThreeMembers implements AutoCloseable {
     final List<String> urls = new ArrayList<>();
     final List<Gate> gates = List.of(new Gate("0"), new Gate("1"), new Gate("2"));
+    final List<Preparations> preparations = List.of(new Preparations(), new Preparations(), new Preparations());
 
     ThreeMembers(Path dir, String lease) throws SQLException {
         for (int i = 0; i < 3; i++) {
             String role = i == 0 ? "found=true" : "join=" + memberAt(0).self().address();
             urls.add("jdbc:pando:" + dir.resolve("member" + i)
                     + "?listen=127.0.0.1:0&election-timeout=2s&busy_timeout=60000&lease=" + lease + "&" + role);
-            PandoDriver.start(urls.get(i), gates.get(i).register(SqlService.options(urls.get(i))));
+            start(i);
         }
+    }
+
+    void start(int index) {
+        String url = urls.get(index);
+        PandoDriver.start(url, gates.get(index).register(preparations.get(index).optionsFor(url, Raft.options())));
     }
 
     Connection connect(int index) throws SQLException {
@@ -42,6 +49,7 @@ final class ThreeMembers implements AutoCloseable {
     @Override
     public void close() {
         gates.forEach(Gate::open);
+        preparations.forEach(Preparations::release);
         urls.forEach(PandoDriver::stop);
     }
 }

@@ -13,15 +13,19 @@ import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Runs the member of a URL for {@link DeadHolderTest}, and responds to each line of its input with one line. A row in
+ * Runs the member of a URL for a {@link Writer}, and responds to each line of its input with one line. A row in
  * the table {@code due} is a deadline, whose handler moves the row to the table {@code t}.
  */
 public final class WriterProcess {
+    /** The size of each row of the request {@code fill}. */
+    static final int ROW_BYTES = 10_000;
+
     private static final String HAS_TABLE = "SELECT 1 FROM sqlite_master WHERE name = 'due'";
 
     private WriterProcess() {}
@@ -50,6 +54,15 @@ public final class WriterProcess {
         rows(db, "INSERT INTO t SELECT * FROM due", "DELETE FROM due");
     }
 
+    private static void fill(Connection db, int rows) throws SQLException {
+        try (PreparedStatement insert = db.prepareStatement("INSERT INTO t VALUES (?)")) {
+            for (int row = 0; row < rows; row++) {
+                insert.setBytes(1, new byte[ROW_BYTES]);
+                insert.executeUpdate();
+            }
+        }
+    }
+
     private static String handle(Member member, Connection db, String request) throws Exception {
         ServiceClient service = SqlService.SERVICE.of(member);
         String[] words = request.split(" ", 2);
@@ -57,6 +70,7 @@ public final class WriterProcess {
             case "lead" -> member.transferLeadership(member.self().id());
             case "leave" -> member.leave();
             case "keep-lock" -> db.setClientInfo("pando.keep-lock", "true");
+            case "fill" -> fill(db, Integer.parseInt(words[1]));
             case "command" -> service.submit(new Run(words[1]), RealClock.TIMEOUT);
             case "await" -> service.await(new Read(words[1]), found -> !found.isEmpty());
             default -> {

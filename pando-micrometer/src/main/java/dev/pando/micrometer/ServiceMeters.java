@@ -33,7 +33,7 @@ final class ServiceMeters {
     /** By the request's name. */
     private volatile Map<String, Overview.Request> counters = Map.of();
 
-    private volatile SharedStore.LockStatus lock = new SharedStore.LockStatus("", 0, 0);
+    private volatile SharedStore.LockStatus lock = new SharedStore.LockStatus("", 0, 0, null);
 
     private volatile long backlog;
 

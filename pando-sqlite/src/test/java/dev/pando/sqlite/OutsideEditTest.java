@@ -233,7 +233,8 @@ final class OutsideEditTest {
             Recording draft = db.record(
                     new TestAttempt(0),
                     new Recording.State(
-                            /* hasForeignKeys= */ true, /* settings= */ 0, /* lastRowId= */ 0, /* changedRows= */ 0));
+                            /* hasForeignKeys= */ true, /* settings= */ 0, /* lastRowId= */ 0, /* changedRows= */ 0),
+                    /* spooling= */ null);
             FileEdit.OVERWRITE.applyTo(liveFile());
 
             assertThatThrownBy(() -> draft.finish(0)).hasMessageContaining("Another program has changed");

@@ -55,6 +55,14 @@ record WriteLockReport(SharedStore.@Nullable LockStatus lock) {
             return "JDBC write lock: free\n";
         }
         return "JDBC write lock: held by " + TerminalText.escape(lock.holder()) + " for " + lock.heldMs() + " ms; "
-                + lock.waiting() + " waiting\n";
+                + lock.waiting() + " waiting" + describe(lock.commit()) + "\n";
+    }
+
+    private static String describe(SharedStore.@Nullable CommitProgress commit) {
+        if (commit == null) {
+            return "";
+        }
+        return "; its commit is " + TerminalText.escape(commit.step()) + ", at " + commit.bytes() + " of "
+                + commit.totalBytes() + " bytes";
     }
 }

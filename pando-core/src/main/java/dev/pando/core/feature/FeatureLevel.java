@@ -63,6 +63,9 @@ public final class FeatureLevel {
     /** A write to SQLite may have a date of its own, and its checksum does not depend on a table's former names. */
     public static final int DATED_WRITES = 7;
 
+    /** A large or slow JDBC transaction is sent in chunks, and published by a further entry. */
+    public static final int STAGED_COMMITS = 7;
+
     /** A complete index may be recorded as unique. Release 0.7 stops reading it then, unless it declares it so too. */
     public static final int TIGHTENED_INDEXES = 7;
 

@@ -88,12 +88,15 @@ export class Services {
   }
 }
 
-function describeLock({ holder, heldMs, waiting }) {
+function describeLock({ holder, heldMs, waiting, commit }) {
   if (!holder) {
     return "No transaction holds the write lock.";
   }
   const others = waiting ? ` Waiting for it: ${count(waiting)}.` : "";
-  return `${printable(holder)} has held the write lock for ${span(heldMs)}.${others}`;
+  const progress = commit
+    ? ` Its commit is ${printable(commit.step)}, at ${count(commit.bytes)} of ${count(commit.totalBytes)} bytes.`
+    : "";
+  return `${printable(holder)} has held the write lock for ${span(heldMs)}.${progress}${others}`;
 }
 
 function createCell(heading, i) {

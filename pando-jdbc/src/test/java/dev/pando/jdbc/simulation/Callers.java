@@ -100,7 +100,7 @@ final class Callers {
     }
 
     private void runOrdinary(Scenarios scenarios) throws SQLException {
-        switch (random.nextInt(12)) {
+        switch (random.nextInt(13)) {
             case 0, 1 -> scenarios.writeAlone();
             case 2 -> scenarios.readAlone();
             case 3, 4 -> scenarios.onlyRead();
@@ -110,6 +110,7 @@ final class Callers {
                 payments += random.nextInt(2);
                 scenarios.pay("payment " + payments);
             }
+            case 9 -> scenarios.largeTransaction();
             default -> scenarios.transaction();
         }
     }

@@ -17,6 +17,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,6 +37,7 @@ final class DriverApplication implements Application {
 
     private final World world;
     private final Consumer<Violation> onViolation;
+    private final Set<Goal> reached;
     private final boolean isCalm;
     private final SeededRandom random;
     private final Duration lease;
@@ -52,6 +54,7 @@ final class DriverApplication implements Application {
     DriverApplication(World world, Consumer<Violation> onViolation, Set<Goal> reached, boolean isCalm) {
         this.world = world;
         this.onViolation = onViolation;
+        this.reached = reached;
         this.isCalm = isCalm;
         this.random = world.newRandom("driver");
         this.lease = Duration.ofMillis(random.nextInt(isCalm ? 1_000 : 50, 1_500));
@@ -64,6 +67,9 @@ final class DriverApplication implements Application {
     private void endProcessOn(SimulatedMachine machine) {
         DriverProcess ended = processes.remove(machine);
         if (ended != null) {
+            if (ended.hasStagedCommit()) {
+                reached.add(Goal.CRASHED_WHILE_STAGING);
+            }
             ended.close();
         }
     }
@@ -71,7 +77,8 @@ final class DriverApplication implements Application {
     @Override
     public RaftOptions register(SimulatedMachine machine, RaftOptions base) {
         endProcessOn(machine);
-        DriverProcess process = new DriverProcess(new SimulatedThreads(world, machine, random.split()), lease);
+        DriverProcess process =
+                new DriverProcess(new SimulatedThreads(world, machine, random.split()), random.split(), lease);
         processes.put(machine, process);
         int entriesPerSnapshot = random.nextInt(100, 600);
         return process.register(base).compaction(situation -> situation.entries() >= entriesPerSnapshot);
@@ -154,8 +161,15 @@ final class DriverApplication implements Application {
                     payments.add(row.getString(1));
                 }
             }
+            Map<Long, String> items = new HashMap<>();
+            try (ResultSet row = sql.executeQuery(
+                    "SELECT operation, group_concat(item || '=' || hex(data), ' ' ORDER BY item) FROM items GROUP BY 1")) {
+                while (row.next()) {
+                    items.put(row.getLong(1), row.getString(2));
+                }
+            }
             try (ResultSet row = sql.executeQuery("SELECT cents FROM account")) {
-                return new JournalOracle.State(journal, payments, row.getLong(1));
+                return new JournalOracle.State(journal, payments, row.getLong(1), items);
             }
         }
     }

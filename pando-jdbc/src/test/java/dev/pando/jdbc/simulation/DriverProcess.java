@@ -10,6 +10,7 @@ import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.DriverStore;
 import dev.pando.runtime.local.LocalMember;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
+import dev.pando.testkit.world.SeededRandom;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -23,24 +24,29 @@ import java.util.List;
 final class DriverProcess {
     private static final DatabaseOptions OPTIONS = DatabaseOptions.DEFAULT.withForeignKeys(false);
 
+    /** Leaves about 1 KB for the changes in a command, so that a few rows need several chunks. */
+    private static final int MAX_ENTRY_BYTES = 5_500;
+
+    private static final long MAX_PREPARATION_NANOS = 2_000_000_000;
+
     final SimulatedThreads threads;
     /** The connections that no caller uses. */
     final Deque<Connection> idle = new ArrayDeque<>();
 
+    private final SeededRandom random;
     private final Duration lease;
     private final List<Connection> opened = new ArrayList<>();
-    private int maxEntryBytes;
     private LocalMember member;
     private DriverStore store;
     private MemberDatabase database;
 
-    DriverProcess(SimulatedThreads threads, Duration lease) {
+    DriverProcess(SimulatedThreads threads, SeededRandom random, Duration lease) {
         this.threads = threads;
+        this.random = random;
         this.lease = lease;
     }
 
     RaftOptions register(RaftOptions base) {
-        maxEntryBytes = base.maxEntryBytes();
         DriverProvider provider = new DriverProvider(
                 DriverService.SERVICE,
                 OPTIONS,
@@ -51,6 +57,7 @@ final class DriverProcess {
 
     private void onOpen(DriverStore next) {
         store = next;
+        next.staging.prepareOn(task -> threads.schedule(random.skewed(0, MAX_PREPARATION_NANOS), task));
         next.onLockChange(() -> {
             if (database != null) {
                 database.onLockChange();
@@ -63,7 +70,7 @@ final class DriverProcess {
         if (database == null && store != null) {
             member = running;
             Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-            database = new MemberDatabase(member, temporary, () -> store, OPTIONS, maxEntryBytes, lease, threads);
+            database = new MemberDatabase(member, temporary, () -> store, OPTIONS, MAX_ENTRY_BYTES, lease, threads);
         }
         return database != null;
     }
@@ -73,6 +80,16 @@ final class DriverProcess {
                 new ConnectionOptions("jdbc:pando:", OPTIONS, busyTimeout, Duration.ofSeconds(30), consistency));
         opened.add(connection);
         return connection;
+    }
+
+    /** Returns whether this member has chunks of a commit that is not published yet. */
+    boolean hasStagedCommit() {
+        return store != null && store.lockStatus().commit() != null;
+    }
+
+    /** Returns the member's term, which changes with the leader. */
+    long term() {
+        return member.status().term();
     }
 
     /** Frees the native memory and the files, which a simulated crash does not. */

@@ -28,8 +28,12 @@ final class JournalOracle {
     /** @param previous the topic's latest operation, as the writing transaction has read it; 0 if there was none */
     record Row(long position, long operation, int topic, long previous) {}
 
-    /** What the whole database holds. */
-    record State(List<Row> journal, Set<String> payments, long cents) {}
+    /**
+     * What the whole database holds.
+     *
+     * @param items the further rows of each large operation, as one text
+     */
+    record State(List<Row> journal, Set<String> payments, long cents, Map<Long, String> items) {}
 
     /** @param operation the topic's latest; 0 if it had none */
     record Read(int topic, long operation) {}
@@ -54,6 +58,7 @@ final class JournalOracle {
     private final Map<Read, Long> freshReads = new LinkedHashMap<>();
 
     private final Set<String> paid = new HashSet<>();
+    private final Map<Long, String> items = new HashMap<>();
     private final List<State> states = new ArrayList<>();
 
     JournalOracle(Set<Goal> reached) {
@@ -108,6 +113,11 @@ final class JournalOracle {
         return !paid.add(payment);
     }
 
+    /** Notes the further rows that a large operation has seen before its commit. */
+    void mustBeWhole(long operation, String itsItems) {
+        items.put(operation, itsItems);
+    }
+
     void addState(State state) {
         states.add(state);
     }
@@ -135,6 +145,9 @@ final class JournalOracle {
         freshReads.forEach((read, position) ->
                 require(positionOf(read, stored) >= position, "FreshRead", read + " missed the position " + position));
         consistentReads.forEach(reads -> verifyOneState(reads, last.journal, stored));
+        Map<Long, String> storedItems = new HashMap<>(items);
+        storedItems.keySet().retainAll(stored.keySet());
+        require(last.items.equals(storedItems), "WholeOrAbsent", "a large operation is stored in part, or changed");
         require(last.payments.containsAll(paid), "NoLostWrite", "an acknowledged payment is missing");
         require(last.cents == -last.payments.size(), "PaidOnce", last.payments.size() + " payments cost " + last.cents);
     }

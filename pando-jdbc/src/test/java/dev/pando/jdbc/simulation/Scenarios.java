@@ -24,9 +24,12 @@ final class Scenarios {
     static final List<String> SCHEMA = List.of(
             "CREATE TABLE IF NOT EXISTS journal (position INTEGER PRIMARY KEY, operation UNIQUE, topic, previous)",
             "CREATE TABLE IF NOT EXISTS payments (id TEXT PRIMARY KEY)",
+            "CREATE TABLE IF NOT EXISTS items (operation, item, data, PRIMARY KEY (operation, item))",
             "CREATE TABLE IF NOT EXISTS account AS SELECT 0 AS cents");
 
     private static final int TOPICS = 4;
+    private static final int MIN_ITEMS = 8;
+    private static final int MAX_ITEMS = 60;
     private static final long MAX_THINK_NANOS = 1_000_000;
 
     private final DriverProcess process;
@@ -144,6 +147,41 @@ final class Scenarios {
             db.commit();
             return written.position;
         });
+    }
+
+    /** Commits changes that need several chunks, after it has undone some of them. */
+    void largeTransaction() throws SQLException {
+        int topic = random.nextInt(TOPICS);
+        Written written = readAndWrite(topic);
+        int count = random.nextInt(MIN_ITEMS, MAX_ITEMS);
+        insertItems(written.operation, 0, count);
+        sql.execute("SAVEPOINT undone");
+        insertItems(written.operation, count, random.nextInt(count, 2 * count));
+        think();
+        sql.execute("ROLLBACK TO undone");
+        insertItems(written.operation, count, count + 1);
+        try (ResultSet row = sql.executeQuery("SELECT group_concat(item || '=' || hex(data), ' ' ORDER BY item)"
+                + " FROM items WHERE operation = " + written.operation)) {
+            oracle.mustBeWhole(written.operation, row.getString(1));
+        }
+        long termBefore = process.term();
+        try {
+            commit(written.operation, topic, () -> {
+                db.commit();
+                return written.position;
+            });
+        } catch (SQLException e) {
+            reached.add(Goal.STAGED_AND_FAILED);
+            throw e;
+        }
+        reached.add(process.term() == termBefore ? Goal.STAGED : Goal.STAGED_ACROSS_TERMS);
+    }
+
+    private void insertItems(long operation, int first, int end) throws SQLException {
+        for (int item = first; item < end; item++) {
+            sql.execute("INSERT INTO items VALUES (" + operation + ", " + item + ", '" + "x".repeat(100)
+                    + "' || hex(randomblob(4)))");
+        }
     }
 
     /** Leaves a transaction open for ever. */

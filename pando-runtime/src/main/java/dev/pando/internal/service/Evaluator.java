@@ -55,6 +55,11 @@ public interface Evaluator<R> {
         return 0;
     }
 
+    /** Returns how long other threads have worked for the entries that were applied since the last call. */
+    default long takeBackgroundNanos() {
+        return 0;
+    }
+
     /**
      * Undoes the batch.
      *

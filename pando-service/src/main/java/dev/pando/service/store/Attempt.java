@@ -34,6 +34,9 @@ public interface Attempt {
      */
     void checkLimits(long changeBytes);
 
+    /** Notes that the store is busy with work for this run that must not be stopped. */
+    default void keepAlive() {}
+
     /** Returns the size at which {@link #checkLimits} throws, if the run has no result. */
     default int maxChangeBytes() {
         return Integer.MAX_VALUE;

@@ -114,6 +114,11 @@ public interface EffectStore<W, V> extends OpenStore {
         return 0;
     }
 
+    /** See {@link Evaluator#takeBackgroundNanos}. */
+    default long takeBackgroundNanos() {
+        return 0;
+    }
+
     /** See {@link Evaluator#hasCostlyReplay}. */
     default boolean hasCostlyReplay() {
         return false;

@@ -1,5 +1,6 @@
 package dev.pando.service.store;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.pando.internal.service.Attendance;
 import dev.pando.service.Command;
 import dev.pando.service.Query;
@@ -32,8 +33,22 @@ public interface SharedStore {
      * @param holder the address of the member whose transaction has the lock; empty if none has
      * @param heldMs for how long that member has had it
      * @param waiting the number of members, and of callers of commands, that wait for it
+     * @param commit null unless the holder is committing a large or slow transaction
      */
-    record LockStatus(String holder, long heldMs, int waiting) {}
+    record LockStatus(
+            String holder,
+            long heldMs,
+            int waiting,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CommitProgress commit) {}
+
+    /**
+     * How far one member is with the commit of a large or slow transaction.
+     *
+     * @param step {@code receiving} the changes, {@code preparing} them, or {@code waiting} for the other members
+     * @param bytes how much of the changes that step has covered
+     */
+    record CommitProgress(String step, long bytes, long totalBytes) {}
 
     /**
      * Begins the leader's evaluation of a batch, which takes the lock from members that are gone.

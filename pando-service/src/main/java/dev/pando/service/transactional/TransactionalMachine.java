@@ -265,6 +265,11 @@ public final class TransactionalMachine<W, V> extends QueryableService<V>
     }
 
     @Override
+    public long takeBackgroundNanos() {
+        return store.takeBackgroundNanos();
+    }
+
+    @Override
     public boolean hasCostlyReplay() {
         return store.hasCostlyReplay();
     }

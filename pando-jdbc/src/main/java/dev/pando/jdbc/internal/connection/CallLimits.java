@@ -23,8 +23,6 @@ final class CallLimits {
     private int queryTimeoutSeconds;
 
     private long queryEndNanos = NEVER;
-    /** When the running call first invoked {@link #runningNanos}; {@code NEVER} until then. */
-    private long startNanos = NEVER;
 
     /** Identifies the statement of the running or the latest call; null before the first. */
     private volatile @Nullable Object running;
@@ -72,7 +70,6 @@ final class CallLimits {
     void beginCall(Object statement, boolean continuesStatement) {
         queryTimeoutSeconds = 0;
         queryEndNanos = NEVER;
-        startNanos = NEVER;
         if (!continuesStatement && statement.equals(cancelled)) {
             cancelled = null;
         }
@@ -92,13 +89,6 @@ final class CallLimits {
     void limitCall(int seconds) {
         queryTimeoutSeconds = seconds;
         queryEndNanos = seconds == 0 ? NEVER : environment.nowNanos() + TimeUnit.SECONDS.toNanos(seconds);
-    }
-
-    /** Returns for how long the call has been running statements. Only a slow statement asks, so others read no clock. */
-    long runningNanos() {
-        long nowNanos = environment.nowNanos();
-        startNanos = Math.min(startNanos, nowNanos);
-        return nowNanos - startNanos;
     }
 
     Caller caller() {

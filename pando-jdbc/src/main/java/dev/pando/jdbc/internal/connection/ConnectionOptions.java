@@ -9,7 +9,7 @@ import java.time.Duration;
  *
  * @param sql the properties of sqlite-jdbc, with which the connection starts
  * @param busyTimeout how long a call waits for the write lock, or for the cluster
- * @param statementTimeout how long a statement may run on the writing connection, where it delays applying
+ * @param statementTimeout how long a statement may run on the writing connection, where it keeps other writers waiting
  * @param consistency how recent the state must be that a transaction without the write lock reads
  */
 public record ConnectionOptions(

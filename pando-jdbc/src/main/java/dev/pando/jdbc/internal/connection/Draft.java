@@ -4,6 +4,8 @@ import dev.pando.jdbc.internal.store.Chain;
 import dev.pando.jdbc.internal.store.Drafter;
 import dev.pando.jdbc.internal.store.DriverStore;
 import dev.pando.jdbc.internal.transaction.Proposal;
+import dev.pando.sqlite.internal.changes.DriverChanges;
+import dev.pando.sqlite.internal.changes.Spool;
 import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.transactional.RecordedDatabase;
 import dev.pando.sqlite.internal.transactional.Recording;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +33,9 @@ import org.slf4j.LoggerFactory;
 final class Draft implements Drafter {
     private static final Logger log = LoggerFactory.getLogger(Draft.class);
 
+    /** A slower transaction is staged, because every member's reads would wait while it applies the commit. */
+    private static final long MAX_DIRECT_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final MemberDatabase database;
     private final CallLimits limits;
     private final Recording.State start;
@@ -45,6 +51,9 @@ final class Draft implements Drafter {
 
     /** Null before the first step, and after a failure. */
     private @Nullable Recording recording;
+
+    /** The changes of the last proposal, if that is staged. They belong to the {@link #recording}. */
+    private @Nullable Spool spool;
 
     /** The state on which the {@link #steps} have had their results; null before the first. */
     private @Nullable Chain base;
@@ -87,6 +96,7 @@ final class Draft implements Drafter {
 
     private @Nullable SQLException stopError() {
         owner.touch();
+        database.heartbeat.noteProgress();
         return store != null && store.writer.isClosed() ? Errors.cancelled() : limits.stopError();
     }
 
@@ -147,7 +157,13 @@ final class Draft implements Drafter {
     /** Removes the latest step, whose outcome the application has not seen. */
     void retract(Step<?> last) {
         steps.removeLast(last);
-        discard();
+        close();
+    }
+
+    private void forgetRecording() {
+        if (recording != null) {
+            recording.close();
+        }
         recording = null;
     }
 
@@ -156,9 +172,17 @@ final class Draft implements Drafter {
         return onWriter((current, dateMs) -> runOn(current, step, dateMs));
     }
 
-    /** Returns the transaction's changes, which are empty if all writes were undone. The next draft builds on them. */
+    /**
+     * Returns the transaction's changes, which are empty if all writes were undone. The next draft builds on them,
+     * unless they are to be staged. They are in the {@link #spool} then.
+     */
     Proposal finish() throws SQLException {
         return onWriter((current, dateMs) -> {
+            if (needsStaging(current)) {
+                spool = current.finishInFile();
+                byte[] marker = {DriverChanges.STAGED};
+                return new Proposal(beneath().tip(), database.nextTag(), attempt.dateMs(), marker, workNanos);
+            }
             byte[] changes = current.finish(attempt.dateMs());
             Proposal proposal = new Proposal(beneath().tip(), database.nextTag(), attempt.dateMs(), changes, workNanos);
             if (!proposal.isEmpty()) {
@@ -166,6 +190,17 @@ final class Draft implements Drafter {
             }
             return proposal;
         });
+    }
+
+    private boolean needsStaging(Recording current) {
+        boolean isLarge = current.size() > database.maxChangeBytes;
+        boolean isSlow = current.size() > 0 && workNanos > MAX_DIRECT_WORK_NANOS;
+        boolean wasStaged = current.size() > 0 && spool != null;
+        return attempt.mayStage() && (isLarge || isSlow || wasStaged);
+    }
+
+    Spool spool() {
+        return Objects.requireNonNull(spool);
     }
 
     private <T> T onWriter(Work<T> work) throws SQLException {
@@ -192,18 +227,21 @@ final class Draft implements Drafter {
         attempt.startStatement(dateMs);
         try {
             return current.writer.lendTo(this, chain, (writer, beneath, hasDraft) -> {
-                attempt.setDelaysCommits(owner.isGuess() || !beneath.isEmpty());
-                attempt.startStatement(dateMs);
-                Recording restored = hasDraft ? Objects.requireNonNull(recording) : restore(current, writer, beneath);
-                base = beneath;
-                while (!deferred.isEmpty()) {
-                    runAndKeep(restored, deferred.element(), dateMs);
-                    deferred.remove();
+                database.heartbeat.start(owner::touch);
+                try {
+                    attempt.setDelaysCommits(owner.isGuess() || !beneath.isEmpty());
+                    attempt.startStatement(dateMs);
+                    Recording restored =
+                            hasDraft ? Objects.requireNonNull(recording) : restore(current, writer, beneath);
+                    base = beneath;
+                    runDeferred(restored, dateMs);
+                    return work.run(restored, dateMs);
+                } finally {
+                    database.heartbeat.stop();
                 }
-                return work.run(restored, dateMs);
             });
         } catch (RuntimeException e) {
-            recording = null;
+            forgetRecording();
             if (owner.isGuess() && attempt.hasYielded()) {
                 throw Errors.conflict("The statement needs the write lock.");
             }
@@ -219,6 +257,13 @@ final class Draft implements Drafter {
         }
     }
 
+    private void runDeferred(Recording current, long dateMs) {
+        while (!deferred.isEmpty()) {
+            runAndKeep(current, deferred.element(), dateMs);
+            deferred.remove();
+        }
+    }
+
     private <T> StepResult<T> runOn(Recording current, Step<T> step, long dateMs) {
         attempt.startStatement(dateMs);
         return StepResult.of(step, current.pool(), current.backend());
@@ -231,13 +276,14 @@ final class Draft implements Drafter {
             earlier.resume();
             return earlier;
         }
+        forgetRecording();
         store = current;
-        attempt.begin(current.protocolLevel());
-        Recording fresh = writer.record(attempt, start);
+        attempt.begin(current);
+        Recording fresh = writer.record(attempt, start, new Spool.Rule(database.directory, database.maxChangeBytes));
         recording = fresh;
         boolean isSame = repeatOn(fresh, beneath);
         if (!isSame) {
-            recording = null;
+            forgetRecording();
             throw Errors.outdatedReads();
         }
         return fresh;
@@ -267,6 +313,12 @@ final class Draft implements Drafter {
     @Override
     public void beforeDrop() {
         Objects.requireNonNull(recording).suspend();
+    }
+
+    /** Rolls the draft back, and deletes what it has recorded. */
+    void close() {
+        discard();
+        forgetRecording();
     }
 
     /** Never fails, because a pool does not reset a connection whose rollback has thrown. */

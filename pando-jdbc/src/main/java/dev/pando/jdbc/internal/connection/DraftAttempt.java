@@ -1,11 +1,17 @@
 package dev.pando.jdbc.internal.connection;
 
 import dev.pando.CommandRejectedException;
+import dev.pando.core.feature.FeatureLevel;
+import dev.pando.jdbc.internal.store.DriverStore;
 import dev.pando.service.store.Attempt;
+import dev.pando.sqlite.internal.changes.Inputs;
+import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -19,6 +25,11 @@ final class DraftAttempt implements Attempt {
     /** How long a statement may keep the member from applying earlier commits, whose callers wait. */
     private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    private static final long BYTES_PER_SPACE_CHECK = 1 << 20;
+
+    /** A draft has its changes on disk twice. Staging them needs two further copies. */
+    private static final int FURTHER_COPIES = 2;
+
     private final MemberDatabase database;
     private final DriverEnvironment environment;
     private final Duration timeout;
@@ -26,10 +37,17 @@ final class DraftAttempt implements Attempt {
     /** Called often while a statement runs. Returns the error with which it must stop, or null. */
     private final Supplier<@Nullable SQLException> stopError;
 
-    private final List<Long> generated = new ArrayList<>();
+    /** The seed of all random numbers. Empty until one is needed. */
+    private final List<Long> seed = new ArrayList<>();
 
-    /** The index in {@link #generated} of the next random number. */
-    private int position;
+    /** The random bytes of the current draft; null until one is needed. */
+    private @Nullable Inputs randomBytes;
+
+    /** The store of the current draft; null before the first. */
+    private @Nullable DriverStore store;
+
+    /** The size of the changes at which the free disk space is measured again. */
+    private long nextSpaceCheckBytes = BYTES_PER_SPACE_CHECK;
 
     /** Whether the first draft has begun, which fixes {@link #dateMs} and {@link #protocolLevel}. */
     private boolean hasBegun;
@@ -72,20 +90,24 @@ final class DraftAttempt implements Attempt {
 
     /** Stops the transaction's draft, if other commits may be waiting for the connection. */
     void yieldToCommits() {
-        if (delaysCommits) {
+        if (delaysCommits || (store != null && store.writer.isWanted())) {
             hasYielded = true;
             throw new CommandRejectedException("The statement must wait for other commits.");
         }
     }
 
-    /** @param level the protocol level that the cluster has committed */
-    void begin(int level) {
+    void begin(DriverStore current) {
         if (!hasBegun) {
             hasBegun = true;
             dateMs = statementDateMs;
-            protocolLevel = level;
+            protocolLevel = current.protocolLevel();
         }
-        position = 0;
+        store = current;
+        randomBytes = null;
+    }
+
+    boolean mayStage() {
+        return protocolLevel >= FeatureLevel.STAGED_COMMITS;
     }
 
     @Nullable SQLException exceeded() {
@@ -110,12 +132,25 @@ final class DraftAttempt implements Attempt {
     @Override
     public RandomGenerator random() {
         return () -> {
-            if (position == generated.size()) {
-                generated.add(environment.randomLong());
+            if (randomBytes == null) {
+                randomBytes = new Inputs(this::seed);
             }
-            position++;
-            return generated.get(position - 1);
+            return ByteBuffer.wrap(randomBytes.randomBytes(Long.BYTES)).getLong();
         };
+    }
+
+    private RandomGenerator seed() {
+        if (seed.isEmpty()) {
+            seed.add(environment.randomLong());
+            seed.add(environment.randomLong());
+        }
+        Iterator<Long> numbers = seed.iterator();
+        return numbers::next;
+    }
+
+    @Override
+    public void keepAlive() {
+        database.heartbeat.noteProgress();
     }
 
     @Override
@@ -138,11 +173,21 @@ final class DraftAttempt implements Attempt {
     }
 
     private @Nullable SQLException findExceeded(long changeBytes, long runningNanos) {
-        if (changeBytes > database.maxChangeBytes) {
+        if (changeBytes > database.maxChangeBytes && !mayStage()) {
             return new SQLException(
-                    "The transaction's statements and values exceed " + database.maxChangeBytes + " bytes, so it"
-                            + " was rolled back. Commit more often, or raise max-entry-size on all members.",
+                    "The transaction's statements and values exceed " + database.maxChangeBytes + " bytes, so it was"
+                            + " rolled back. That limit ends at protocol level " + FeatureLevel.STAGED_COMMITS
+                            + ": upgrade all members, and remove max-protocol-level.",
                     "54000");
+        }
+        if (changeBytes >= nextSpaceCheckBytes) {
+            nextSpaceCheckBytes = changeBytes + BYTES_PER_SPACE_CHECK;
+            if (Objects.requireNonNull(store).freeBytes() / FURTHER_COPIES < changeBytes) {
+                return new SQLException(
+                        "The disk is too full for a transaction of " + changeBytes + " bytes, so it was rolled back. It"
+                                + " needs four times that space on each member.",
+                        "53100");
+            }
         }
         if (runningNanos > CallLimits.nanosOf(timeout)) {
             return Errors.statementTimeout(timeout.toMillis());

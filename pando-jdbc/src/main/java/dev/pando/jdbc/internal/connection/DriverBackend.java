@@ -29,9 +29,6 @@ final class DriverBackend implements Backend {
     /** A query without these words reads no table. */
     private static final Pattern TABLE_ACCESS = Pattern.compile("(?i)\\b(FROM|IN)\\b");
 
-    /** For how many leases one query renews the lock. An endless one then loses it, like a stalled transaction. */
-    private static final int MAX_QUERY_LEASES = 3;
-
     private final MemberDatabase database;
     private final ConnectionOptions options;
     private final CallLimits limits;
@@ -78,7 +75,7 @@ final class DriverBackend implements Backend {
 
     /** Called often while a statement runs on a snapshot. */
     private boolean shouldStopQuery() {
-        if (transaction != null && limits.runningNanos() < MAX_QUERY_LEASES * database.leaseNanos) {
+        if (transaction != null) {
             transaction.touch();
         }
         return limits.stopError() != null;

@@ -49,6 +49,7 @@ public final class MemberDatabase {
     public static final String KEEP_LOCK = "pando.keep-lock";
 
     private static final int MAX_IDLE_SQL_CHARS = 64 << 10;
+    private static final int POLLS_PER_LEASE = 6;
 
     /** The most that a command and its effect add to a transaction's changes. */
     private static final int OVERHEAD_BYTES = 4 << 10;
@@ -57,14 +58,19 @@ public final class MemberDatabase {
     final TransactionRunner transactions;
     final long leaseNanos;
 
+    /** Names this run of the member in the replicated lock. */
+    final String owner;
+
+    final ServiceClient client;
+    final Heartbeat heartbeat;
+
     /** Where temporary files go: the data directory, and not the store's, whose files enter checkpoints. */
     final Path directory;
 
-    /** The limit for a transaction's changes. A command carries them in Base64, which needs 4 bytes for every 3. */
+    /** The most changes that fit into one command. It carries them in Base64, which needs 4 bytes for every 3. */
     final int maxChangeBytes;
 
     private final LocalView view;
-    private final ServiceClient client;
     private final DatabaseOptions options;
     private final Barriers byQuorum = new Barriers(() -> startBarrier(Consistency.LINEARIZABLE));
     private final Barriers byLease = new Barriers(() -> startBarrier(Consistency.LEASE));
@@ -105,8 +111,9 @@ public final class MemberDatabase {
         this.client = stores.get().service.of(member);
         this.maxChangeBytes = (maxEntryBytes - OVERHEAD_BYTES) / 4 * 3;
         this.leaseNanos = CallLimits.nanosOf(lease);
+        this.heartbeat = new Heartbeat(environment, leaseNanos);
         this.tags = new AtomicLong(environment.randomLong());
-        String owner = member.self().address() + " " + Long.toHexString(environment.randomLong());
+        this.owner = member.self().address() + " " + Long.toHexString(environment.randomLong());
         TransactionCore core = new TransactionCore(owner, leaseNanos, view);
         this.transactions = new TransactionRunner(core, client, view, environment);
         this.caughtUp = stores.get();
@@ -184,24 +191,38 @@ public final class MemberDatabase {
     }
 
     private void await(Barriers barriers, CallLimits limits) throws SQLException {
+        CompletableFuture<Boolean> barrier = barriers.join();
+        try {
+            boolean unused = await(barrier, limits, () -> {});
+        } catch (SQLException e) {
+            barriers.leave(barrier);
+            throw e;
+        }
+    }
+
+    /**
+     * Waits for a round trip that changes nothing in the database.
+     *
+     * @param meanwhile runs several times in each lease
+     */
+    <T> T await(CompletableFuture<T> call, CallLimits limits, Runnable meanwhile) throws SQLException {
         Thread thread = Thread.currentThread();
         Deadlines deadlines = Deadlines.of(limits.caller(), environment.nowNanos());
-        CompletableFuture<Boolean> barrier = barriers.join();
-        CompletableFuture<?> unused = barrier.whenComplete((value, failure) -> environment.unpark(thread));
+        CompletableFuture<?> unused = call.whenComplete((value, failure) -> environment.unpark(thread));
         limits.await(stop -> {
-            if (barrier.isDone()) {
+            meanwhile.run();
+            if (call.isDone()) {
                 return 0;
             }
             long nowNanos = environment.nowNanos();
             Failure failure = deadlines.check(Deadlines.Wait.BARRIER, stop, view.health(), nowNanos);
             if (failure != null) {
-                barriers.leave(barrier);
                 throw Errors.of(failure, /* cause= */ null, limits, view);
             }
-            return deadlines.nanosUntilCheck(stop, nowNanos);
+            return Math.min(deadlines.nanosUntilCheck(stop, nowNanos), Math.max(1, leaseNanos / POLLS_PER_LEASE));
         });
         try {
-            barrier.join();
+            return call.join();
         } catch (CompletionException e) {
             throw errorOf(Errors.causeOf(e));
         }
@@ -223,6 +244,13 @@ public final class MemberDatabase {
     /** See {@link DriverStore#onLockChange}. */
     public void onLockChange() {
         transactions.onApplied();
+        view.stores().get().staging.takeReport().ifPresent(this::reportPrepared);
+    }
+
+    /** If the report is lost, the leader only waits a little longer. */
+    private void reportPrepared(long tag) {
+        CompletableFuture<?> unused = client.submitAsync(
+                new DriverService.Prepared(tag, view.member().self().address()));
     }
 
     /** Called before the member stops, so that other members need not wait for its lease. */

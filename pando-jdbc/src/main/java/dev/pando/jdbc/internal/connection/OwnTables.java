@@ -3,6 +3,7 @@ package dev.pando.jdbc.internal.connection;
 import dev.pando.sqlite.internal.jdbc.Rows;
 import dev.pando.sqlite.internal.sql.SqlText;
 import dev.pando.sqlite.internal.transactional.SqlAgenda;
+import dev.pando.sqlite.internal.transactional.StagedChanges;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -10,7 +11,7 @@ import java.util.regex.Pattern;
 
 /** Hides Pando's tables from the application, because tools such as Flyway refuse a schema that is not empty. Stateless. */
 final class OwnTables {
-    private static final List<String> TABLES = List.of("pando_records", SqlAgenda.TABLE);
+    private static final List<String> TABLES = List.of("pando_records", SqlAgenda.TABLE, StagedChanges.TABLE);
     private static final Set<String> SCHEMA_TABLES = Set.of("SQLITE_MASTER", "SQLITE_SCHEMA");
     private static final Pattern MENTION = Pattern.compile("(?i)sqlite_(master|schema)");
 

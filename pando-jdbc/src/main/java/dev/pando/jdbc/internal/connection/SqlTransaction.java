@@ -96,7 +96,7 @@ final class SqlTransaction implements Draft.Owner {
 
     @Override
     public void awaitDecision(Chain chain) throws SQLException {
-        if (life.state() != TrackedTransaction.State.RUNNING) {
+        if (life.state() != TrackedTransaction.State.RUNNING || !isGuess()) {
             runner.lock(life, Need.LOCK, limits);
         }
         runner.awaitDecision(life, chain, limits);
@@ -147,13 +147,14 @@ final class SqlTransaction implements Draft.Owner {
 
     // Reading
 
-    /** Returns the shape of a statement, without a barrier or the lock. Returns null if that fails. */
+    /** Returns the shape of a statement, without a barrier. Returns null if that fails. */
     Compiled.@Nullable Shape tryToDescribe(String sql) throws SQLException {
         Step<Compiled.Shape> step = Step.describing(sql);
         if (failure != null) {
             return null;
         }
         if (life.access() == Access.WRITTEN) {
+            lock(); // without it, the draft could displace the preparation of another member's commit
             return failOnError(() -> draft().peek(step)).value();
         }
         Snapshot own = reads.snapshot();
@@ -334,7 +335,7 @@ final class SqlTransaction implements Draft.Owner {
         runner.lock(life, Need.LOCK_OR_GUESS, limits);
         for (int attempt = 1; ; attempt++) {
             Optional<T> result = tryAlone(step);
-            draft().discard();
+            draft().close();
             draft = null;
             if (result.isPresent()) {
                 return result.get();
@@ -458,7 +459,25 @@ final class SqlTransaction implements Draft.Owner {
         if (reads.snapshot() != null && runner.isWithinLease(life)) {
             reads.end();
         }
+        if (proposal.isStaged()) {
+            boolean isVerified = stage(proposal);
+            if (!isVerified) {
+                return false;
+            }
+        }
         return runner.commit(life, proposal, limits);
+    }
+
+    /** Returns false if the proposal's base is lost, or another transaction has taken the lock. */
+    private boolean stage(Proposal proposal) throws SQLException {
+        Chain beneath = draft().beneath();
+        draft().discard();
+        runner.lock(life, Need.LOCK, limits);
+        awaitDecision(beneath);
+        if (!beneath.isDurable()) {
+            return false;
+        }
+        return new StagedSender(context.database, limits, proposal, this::touch).send(draft().spool());
     }
 
     /** If only the member's clock shows that the reads were up to date, the leader confirms that with an empty commit. */
@@ -514,7 +533,7 @@ final class SqlTransaction implements Draft.Owner {
     private void releaseData() {
         try {
             if (draft != null) {
-                draft.discard();
+                draft.close();
             }
         } finally {
             reads.end();

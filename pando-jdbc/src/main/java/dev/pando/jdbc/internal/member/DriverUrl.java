@@ -7,6 +7,7 @@ import dev.pando.sqlite.internal.connection.DriverProperties;
 import dev.pando.sqlite.internal.connection.UrlParameters;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
@@ -83,7 +84,9 @@ public record DriverUrl(Path directory, Map<String, String> member, ConnectionOp
                 url,
                 sqliteOptionsOf(options),
                 busyTimeoutOf(options.getOrDefault(BUSY_TIMEOUT, DEFAULT_BUSY_TIMEOUT_MS)),
-                MemberOptions.durationOf(STATEMENT_TIMEOUT, options.getOrDefault(STATEMENT_TIMEOUT, "30s")),
+                options.containsKey(STATEMENT_TIMEOUT)
+                        ? MemberOptions.durationOf(STATEMENT_TIMEOUT, options.get(STATEMENT_TIMEOUT))
+                        : ChronoUnit.FOREVER.getDuration(),
                 consistencyOf(options.getOrDefault(CONSISTENCY, "linearizable")));
     }
 

@@ -39,6 +39,9 @@ public record Chain(List<PendingCommit> commits, Head tip) {
         long workNanos = 0;
         long bytes = 0;
         for (PendingCommit pending : commits) {
+            if (pending.commit().publishes()) {
+                return false;
+            }
             workNanos += pending.workNanos();
             bytes += pending.commit().changes().length;
         }

@@ -5,6 +5,7 @@ import dev.pando.service.Command;
 import dev.pando.service.Query;
 import dev.pando.service.Service;
 import dev.pando.service.store.SharedStore;
+import dev.pando.sqlite.internal.changes.DriverChanges;
 
 /** Declares the requests with which the driver's members lock and commit. {@link Decisions} runs the commands. */
 public final class DriverService {
@@ -42,7 +43,8 @@ public final class DriverService {
      *
      * @param base the state on which the transaction has run
      * @param tag see {@link Head#tag}
-     * @param changes empty if the transaction has only read, and needs proof that its state is still the latest
+     * @param changes empty if the transaction has only read, and needs proof that its state is still the latest.
+     *     For a {@link StagedCommit}, see {@link DriverChanges#areStaged}
      * @param replayMs how long the leader and then another member may need to repeat the statements
      * @param leaseMs the owner's next lease, unless it releases the lock
      */
@@ -57,11 +59,48 @@ public final class DriverService {
             Afterwards afterwards,
             long leaseMs)
             implements Command<Boolean>, SharedStore.Request {
+        /** Returns whether this commit publishes a {@link StagedCommit}. */
+        public boolean publishes() {
+            return DriverChanges.areStaged(changes);
+        }
+
         /** Returns the state after this commit. */
         public Head head() {
             return changes.length == 0 ? base : base.next(tag);
         }
     }
+
+    /**
+     * Adds a chunk to a {@link StagedCommit}. The chunk at offset 0 replaces any other commit. Returns false, and
+     * changes nothing, unless the owner has the lock, the base is the latest state, and all earlier chunks are staged.
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Stage(String owner, Head base, long tag, long dateMs, long totalBytes, long offset, byte[] chunk)
+            implements Command<Boolean>, SharedStore.Request {
+        public Stage {
+            if (offset < 0 || chunk.length == 0 || chunk.length > totalBytes - offset) {
+                throw new IllegalArgumentException("A chunk must be a part of its commit's changes.");
+            }
+        }
+    }
+
+    /** Tells the leader that a member's {@link Preparation} has ended. */
+    public record Prepared(long tag, String member) implements Command<Void>, SharedStore.Request {}
+
+    /** Asks whether a staged commit may be published. */
+    public record Verify(long tag) implements Command<Verdict>, SharedStore.Request {}
+
+    /** The response to a {@link Verify}. */
+    public enum Verdict {
+        /** A {@link Commit} with this tag can follow. */
+        VERIFIED,
+        PREPARING,
+        /** The commit is not staged, because its owner has lost the lock. */
+        LOST
+    }
+
+    /** Abandons a staged commit. */
+    public record Unstage(long tag) implements Command<Void>, SharedStore.Request {}
 
     /** Returns {@link WriteLock#activeHolder}. The driver also uses it as a barrier. */
     public record Holder() implements Query<String>, SharedStore.Request {}
@@ -71,10 +110,18 @@ public final class DriverService {
             .command("pando.lock", Lock.class)
             .command("pando.unlock", Unlock.class)
             .command("pando.commit", Commit.class)
+            .command("pando.stage", Stage.class)
+            .command("pando.prepared", Prepared.class)
+            .command("pando.verify", Verify.class)
+            .command("pando.unstage", Unstage.class)
             .query("pando.holder", Holder.class)
             .requireRole(AccessRole.ADMIN, Lock.class)
             .requireRole(AccessRole.ADMIN, Unlock.class)
-            .requireRole(AccessRole.ADMIN, Commit.class);
+            .requireRole(AccessRole.ADMIN, Commit.class)
+            .requireRole(AccessRole.ADMIN, Stage.class)
+            .requireRole(AccessRole.ADMIN, Prepared.class)
+            .requireRole(AccessRole.ADMIN, Verify.class)
+            .requireRole(AccessRole.ADMIN, Unstage.class);
 
     private DriverService() {}
 }

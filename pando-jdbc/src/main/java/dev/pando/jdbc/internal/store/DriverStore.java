@@ -48,9 +48,12 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
     public final SharedWriter writer;
     public final Snapshots snapshots;
     public final RecordedDates dates;
+    public final Staging staging;
+
+    final boolean handlersHaveForeignKeys;
+    final Verifier verifier = new Verifier();
 
     private final RecordedDatabase database;
-    private final boolean handlersHaveForeignKeys;
     private final DeferredRecords records;
     private final Exports exports;
     private final IntSupplier committedLevel;
@@ -99,6 +102,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
         head = batchHead;
         evaluatedHead = head;
         dates = new RecordedDates(options.dates(), records);
+        staging = new Staging(writer, database.newStagedChanges(), records, () -> lockListener.run());
     }
 
     public WriteLock lock() {
@@ -117,9 +121,24 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
         return Math.max(FeatureLevel.CHECKED_EFFECTS, committedLevel.getAsInt());
     }
 
-    /** @param listener runs on the state machine thread after each batch and when the store closes, and must not block */
+    /** @param listener runs after each batch, after a {@link Preparation} and when the store closes, and must not block */
     public void onLockChange(Runnable listener) {
         lockListener = listener;
+    }
+
+    /** See {@link RecordedDatabase#freeBytes}. */
+    public long freeBytes() {
+        return database.freeBytes();
+    }
+
+    @Override
+    public long progress() {
+        return staging.progress();
+    }
+
+    @Override
+    public long takeBackgroundNanos() {
+        return staging.takePreparedNanos();
     }
 
     @Override
@@ -127,7 +146,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
         WriteLock current = lock;
         String holder = current.holdingMember();
         long heldMs = holder.isEmpty() ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - grantedNanos);
-        return new LockStatus(holder, heldMs, Math.max(0, current.queue().size() - 1));
+        return new LockStatus(holder, heldMs, Math.max(0, current.queue().size() - 1), staging.status());
     }
 
     @Override
@@ -151,7 +170,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
 
     @Override
     public byte[] beginEvaluation(Attendance members, long timeMs) {
-        decisions = new Decisions(writer, handlersHaveForeignKeys, members, evaluatedHead, lock);
+        decisions = new Decisions(this, members, evaluatedHead);
         return decisions.removeDeadOwners(timeMs);
     }
 
@@ -208,6 +227,20 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
 
     @Override
     public void apply(byte[] encoded, long leaderDateMs) {
+        try {
+            applyChange(encoded, leaderDateMs);
+        } catch (RuntimeException | Error e) {
+            writer.stopLending(); // the member halts, which the waiting transactions must learn
+            throw e;
+        }
+        staging.follow(batchHead, batchLock);
+    }
+
+    private void applyChange(byte[] encoded, long leaderDateMs) {
+        if (encoded[0] == DriverChanges.STAGED) {
+            applyStep(StagedCommit.Step.decode(encoded));
+            return;
+        }
         if (encoded[0] == DateSettings.FORMAT) {
             dates.apply(encoded);
             applyCommit(new byte[0], /* dateMs= */ 0, batchHead.afterHandler());
@@ -230,14 +263,27 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
         batchLock = next;
     }
 
-    private void applyCommit(byte[] statements, long dateMs, Head next) {
+    private void applyStep(StagedCommit.Step step) {
+        if (step.chunk().length > 0) {
+            beforeWriting();
+        }
+        staging.apply(step);
+    }
+
+    private void beforeWriting() {
         hasCommit = true;
         snapshots.beforeChange();
-        try {
+    }
+
+    private void applyCommit(byte[] statements, long dateMs, Head next) {
+        beforeWriting();
+        if (!DriverChanges.areStaged(statements)) {
             writer.reserve().apply(statements, dateMs);
-        } catch (RuntimeException | Error e) {
-            writer.stopLending(); // the member halts, which the waiting transactions must learn
-            throw e;
+        } else {
+            if (writer.isReserved()) {
+                records.save(); // a preparation first commits the batch so far, which must include its head
+            }
+            staging.publish(next.tag());
         }
         batchHead = next;
         records.write(Map.of(Head.RECORD, next.encode()), List.of());
@@ -256,13 +302,16 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
         snapshots.endIdle();
         exports.endIdle();
         lock = batchLock;
+        staging.afterBatch();
         lockListener.run();
     }
 
     private void save() {
         snapshots.beforeChange();
         records.save();
-        writer.reserve().endBatch();
+        RecordedDatabase reserved = writer.reserve();
+        staging.beforeSave();
+        reserved.endBatch();
         snapshots.afterChange(database.schemaReloads());
         head = batchHead;
         writer.release();

@@ -74,6 +74,7 @@ public final class PlainFiles {
                 statement.execute("PRAGMA journal_mode = OFF");
                 statement.execute("PRAGMA synchronous = OFF");
                 statement.execute("DROP TABLE IF EXISTS pando_agenda");
+                statement.execute("DROP TABLE IF EXISTS pando_chunks");
                 statement.execute("DROP TABLE pando_records");
                 DeletedRows.writeWithout(copy, file);
             }

@@ -39,6 +39,9 @@ public final class SharedWriter {
      */
     private volatile boolean isReserved;
 
+    /** Whether the state machine thread waits for the connection. */
+    private volatile boolean isWanted;
+
     private volatile boolean isClosed;
 
     /** Work on the writing connection. */
@@ -59,6 +62,11 @@ public final class SharedWriter {
 
     public boolean isClosed() {
         return isClosed;
+    }
+
+    /** Returns whether a borrower should stop its statement, because the member has changes to apply. */
+    public boolean isWanted() {
+        return isWanted;
     }
 
     /** Lends out the connection. Returns an empty value if the store is closed. Any failure drops the draft. */
@@ -199,13 +207,34 @@ public final class SharedWriter {
     /** Keeps application threads from the connection until {@link #release}. */
     RecordedDatabase reserve() {
         if (!isReserved) {
+            isWanted = true;
             locked(() -> {
+                isWanted = false;
                 clear();
                 isReserved = true;
                 return true;
             });
         }
         return database;
+    }
+
+    /**
+     * Like {@link #reserve}, but lets a borrower finish, and keeps what it has left in the connection. Returns false,
+     * and does nothing, if that borrower neither has the connection nor has left anything.
+     */
+    boolean reserveWith(Drafter borrower) {
+        if (!borrower.equals(drafter)) {
+            return false;
+        }
+        return locked(() -> {
+            if (!borrower.equals(drafter)) {
+                return false;
+            }
+            drafter = null;
+            base = null;
+            isReserved = true;
+            return true;
+        });
     }
 
     /** Reserves the connection, unless that would wait for another thread or roll back its work. */

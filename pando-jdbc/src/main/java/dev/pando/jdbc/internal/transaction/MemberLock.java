@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
  * lock's queue. The member keeps the lock between its transactions, so that they need no request of their own.
  *
  * <p>A kept lock rests on clocks, so the leader still checks each transaction: one that commits without a write sends
- * an empty commit. A rollback skips this check, and so does a transaction that has been idle for half a lease. Only a
- * migration renews the lock on a timer, because a thread that hangs in a transaction must not block all writers.
+ * an empty commit. A rollback skips this check, and so does a transaction that has been idle for half a lease. Between
+ * statements, only a migration renews the lock, because a thread that hangs in a transaction must not block all writers.
  */
 final class MemberLock {
     private static final int RENEWALS_PER_LEASE = 3;

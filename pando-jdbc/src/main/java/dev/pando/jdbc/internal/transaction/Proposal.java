@@ -2,6 +2,7 @@ package dev.pando.jdbc.internal.transaction;
 
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.Head;
+import dev.pando.sqlite.internal.changes.DriverChanges;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -22,6 +23,11 @@ public record Proposal(Head base, long tag, long dateMs, byte[] changes, long wo
         return changes.length == 0;
     }
 
+    /** Returns whether the changes must be staged, and this proposal only publishes them. */
+    public boolean isStaged() {
+        return DriverChanges.areStaged(changes);
+    }
+
     /** Returns the state after the changes. */
     public Head head() {
         return isEmpty() ? base : base.next(tag);
@@ -33,7 +39,7 @@ public record Proposal(Head base, long tag, long dateMs, byte[] changes, long wo
     }
 
     DriverService.Commit toCommit(String owner, DriverService.Afterwards afterwards, long leaseMs) {
-        long replayMs = TimeUnit.NANOSECONDS.toMillis(replayNanos());
+        long replayMs = isStaged() ? 0 : TimeUnit.NANOSECONDS.toMillis(replayNanos()); // the members are prepared
         return new DriverService.Commit(owner, base, tag, dateMs, changes, replayMs, afterwards, leaseMs);
     }
 }

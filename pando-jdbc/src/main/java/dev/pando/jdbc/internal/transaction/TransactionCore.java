@@ -150,7 +150,8 @@ public final class TransactionCore {
             return;
         }
         transaction.calledBy(caller);
-        Afterwards afterwards = afterTransaction();
+        // The leader finds the deadlines in staged changes only in a further batch, which the release will start.
+        Afterwards afterwards = proposal.isStaged() ? Afterwards.KEEP : afterTransaction();
         boolean isHeldBack = migration == null && afterwards == Afterwards.KEEP && lock.isWantedByOthers();
         long replayNanos = pending.on(view.head()).replayNanos() + proposal.replayNanos();
         PendingCommit commit = lock.commit(proposal, afterwards, nowNanos);

@@ -359,6 +359,11 @@ public final class HostedMachine<C, R> {
         return evaluator == null ? 0 : evaluator.progress();
     }
 
+    /** See {@link Evaluator#takeBackgroundNanos}. */
+    public long takeBackgroundNanos() {
+        return evaluator == null ? 0 : evaluator.takeBackgroundNanos();
+    }
+
     /** See {@link Evaluator#hasCostlyReplay}. */
     public boolean hasCostlyReplay() {
         return evaluator != null && evaluator.hasCostlyReplay();

@@ -254,6 +254,9 @@ public final class HostedMachines {
     public void addApplyingTime(long nanos) {
         if (anyInstance(HostedMachine::hasCostlyReplay)) {
             replayCost.add(nanos);
+            for (HostedMachine<?, ?> machine : sorted) {
+                replayCost.add(machine.takeBackgroundNanos());
+            }
         }
     }
 

@@ -3,6 +3,8 @@ package dev.pando.sqlite.internal.changes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pando.core.encoding.Varint;
+import java.io.DataOutput;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -142,6 +144,15 @@ public final class Changes {
     public void truncate(int size) {
         buffer.position(size);
         offsets.values().removeIf(offset -> offset >= size);
+    }
+
+    /** Makes empty changes start with the encoding of earlier writes, which must have the same header. */
+    void continueFrom(byte[] encoded) {
+        reserve(encoded.length).put(encoded);
+    }
+
+    void writeTo(DataOutput out) throws IOException {
+        out.write(buffer.array(), 0, size());
     }
 
     public byte[] toBytes() {

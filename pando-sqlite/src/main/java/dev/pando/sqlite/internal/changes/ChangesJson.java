@@ -11,12 +11,20 @@ import org.jspecify.annotations.Nullable;
 public final class ChangesJson {
     private ChangesJson() {}
 
-    /** Returns an object for each statement. A migration travels in parts, so it shows only as its size. */
+    /** Returns an object for each statement. Changes that travel in chunks show only as their size. */
     public static JsonNode describe(byte[] changes) {
         ArrayNode writes = JsonNodeFactory.instance.arrayNode();
         if (changes[0] == DriverChanges.FORMAT) {
             byte[] statements = DriverChanges.decode(changes).statements();
             return statements.length == 0 ? writes : describe(statements);
+        }
+        if (DriverChanges.areStaged(changes)) {
+            writes.addObject().put("publishesStaged", true);
+            return writes;
+        }
+        if (changes[0] == DriverChanges.STAGED) {
+            writes.addObject().put("stagedBytes", changes.length);
+            return writes;
         }
         if (changes[0] == Changes.MIGRATION) {
             writes.addObject().put("migrationBytes", changes.length);

@@ -4,12 +4,14 @@ import dev.pando.CommandRejectedException;
 import dev.pando.internal.service.AbandonableRun;
 import dev.pando.service.store.Attempt;
 import dev.pando.service.store.EffectStore;
+import dev.pando.sqlite.internal.changes.Spool;
 import dev.pando.sqlite.internal.jdbc.Connections;
 import dev.pando.sqlite.internal.transactional.engine.WriteEngine;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +32,8 @@ final class EvaluationTransaction {
 
     private boolean hasUncheckedResults;
 
-    /** Null between handlers. */
-    private @Nullable Recorder recorder;
+    /** Says whether SQLite should interrupt the running statement. Null between handlers. */
+    private @Nullable BooleanSupplier shouldInterrupt;
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Evaluated(byte[] changes, long dateMs) {}
@@ -44,7 +46,8 @@ final class EvaluationTransaction {
         this.engine = engine;
         this.rowChecks = new RowChecks(engine);
         try {
-            engine.link.interruptWhen(STEPS_PER_LIMIT_CHECK, () -> recorder != null && recorder.shouldInterrupt());
+            engine.link.interruptWhen(
+                    STEPS_PER_LIMIT_CHECK, () -> shouldInterrupt != null && shouldInterrupt.getAsBoolean());
         } catch (SQLException e) {
             throw engine.link.links.failure(e);
         }
@@ -98,13 +101,14 @@ final class EvaluationTransaction {
         requireUsable();
         beginHandler();
         hasUncheckedResults = true;
-        Recorder recording = new Recorder(engine, rowChecks, keyCheck, attempt, isReadOnly, this::beginHandler);
+        Recorder recording = new Recorder(
+                engine, rowChecks, keyCheck, attempt, isReadOnly, /* spooling= */ null, this::beginHandler);
         Connections connections = new Connections(recording, engine.pool);
         T result;
-        recorder = recording;
+        watch(recording);
         try {
-            result =
-                    AbandonableRun.current().withCleanup(() -> work.run(recording, connections), () -> recorder = null);
+            result = AbandonableRun.current()
+                    .withCleanup(() -> work.run(recording, connections), () -> shouldInterrupt = null);
         } catch (Exception e) {
             if (!connections.hasFailed() && engine.isInTransaction()) {
                 undoHandler();
@@ -119,14 +123,14 @@ final class EvaluationTransaction {
     void adopt(Attempt attempt, ForeignKeyCheck keyCheck, byte[] changes, long dateMs) throws SQLException {
         try {
             engine.link.links.requireIntact();
-            Recorder unused = beginRecorder(attempt, keyCheck);
+            Recorder unused = beginRecorder(attempt, keyCheck, /* spooling= */ null);
             hasUncheckedResults = true;
             engine.replayer.replay(changes, dateMs);
             if (engine.hasForeignKeys()) {
                 engine.scratch.checkDeferred();
             }
         } finally {
-            recorder = null;
+            shouldInterrupt = null;
         }
         keep(changes, dateMs);
     }
@@ -141,16 +145,16 @@ final class EvaluationTransaction {
 
     /** Ends a JDBC transaction from {@link #beginAlone}, and keeps its changes for the next one to build on. */
     void keep(byte[] changes, long dateMs) {
-        recorder = null;
+        shouldInterrupt = null;
         endHandler();
         evaluated.add(new Evaluated(changes, dateMs));
         isIntact = true;
     }
 
     /** Begins a JDBC transaction, which lasts until {@link #keep} or {@link #rollBack}, and returns its recorder. */
-    Recorder beginAlone(Attempt attempt, ForeignKeyCheck keyCheck) {
+    Recorder beginAlone(Attempt attempt, ForeignKeyCheck keyCheck, Spool.@Nullable Rule spooling) {
         requireUsable();
-        return beginRecorder(attempt, keyCheck);
+        return beginRecorder(attempt, keyCheck, spooling);
     }
 
     private void requireUsable() {
@@ -158,17 +162,40 @@ final class EvaluationTransaction {
         engine.link.links.requireIntact();
     }
 
-    private Recorder beginRecorder(Attempt attempt, ForeignKeyCheck keyCheck) {
+    private Recorder beginRecorder(Attempt attempt, ForeignKeyCheck keyCheck, Spool.@Nullable Rule spooling) {
         beginHandler();
-        Recorder recording =
-                new Recorder(engine, rowChecks, keyCheck, attempt, /* isReadOnly= */ false, this::beginHandler);
-        recorder = recording;
+        Recorder recording = new Recorder(
+                engine, rowChecks, keyCheck, attempt, /* isReadOnly= */ false, spooling, this::beginHandler);
+        watch(recording);
         return recording;
     }
 
-    /** Lets the limits of a recorder interrupt its statements again, after a {@link #rollBack}. */
-    void watch(Recorder resumed) {
-        recorder = resumed;
+    /** Lets the limits of a recorder interrupt its statements, until the next {@link #rollBack}. */
+    void watch(Recorder recorder) {
+        shouldInterrupt = recorder::shouldInterrupt;
+    }
+
+    /**
+     * Runs work that the leader may yet commit, as the only content of a new transaction. It lasts until
+     * {@link #publish} or {@link #rollBack}.
+     */
+    void prepare(BooleanSupplier shouldStop, Runnable work) {
+        requireUsable();
+        engine.scratch.lock();
+        isOpen = true;
+        engine.begin();
+        shouldInterrupt = () -> shouldStop.getAsBoolean() && engine.isInterruptible();
+        try {
+            work.run();
+        } finally {
+            shouldInterrupt = null;
+        }
+    }
+
+    /** Lets the {@linkplain #prepare prepared} transaction continue as an ordinary one, which its owner commits. */
+    void publish() {
+        engine.scratch.unlock();
+        isOpen = false;
     }
 
     private void beginHandler() {
@@ -201,7 +228,7 @@ final class EvaluationTransaction {
     void rollBack() {
         if (isOpen) {
             isIntact = false;
-            recorder = null;
+            shouldInterrupt = null;
             hasUncheckedResults = false;
             evaluated.clear();
             engine.rollBack();

@@ -12,6 +12,7 @@ import dev.pando.service.store.EffectStore;
 import dev.pando.service.store.Records;
 import dev.pando.service.store.RowPage;
 import dev.pando.sqlite.internal.changes.ChangesReader;
+import dev.pando.sqlite.internal.changes.Spool;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import dev.pando.sqlite.internal.connection.Extensions;
 import dev.pando.sqlite.internal.connection.Link;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One database file of a transactional service, with the operations of an {@link EffectStore} apart from migrations.
@@ -140,10 +142,10 @@ public final class RecordedDatabase implements AutoCloseable {
     }
 
     /** Begins a transaction of Pando's driver, on top of any earlier ones. It lasts until {@link #rollBack}. */
-    public Recording record(Attempt attempt, Recording.State start) {
+    public Recording record(Attempt attempt, Recording.State start, Spool.@Nullable Rule spooling) {
         beforeEvaluation(attempt, start.hasForeignKeys());
         Recorder recorder = batch.beginAlone(
-                attempt, new ForeignKeyCheck(engine, start.hasForeignKeys(), /* isMigration= */ false));
+                attempt, new ForeignKeyCheck(engine, start.hasForeignKeys(), /* isMigration= */ false), spooling);
         return new Recording(engine, batch, recorder, start, () -> {
             beforeEvaluation(attempt, start.hasForeignKeys());
             batch.watch(recorder);
@@ -165,18 +167,41 @@ public final class RecordedDatabase implements AutoCloseable {
             throw new CommandRejectedException("The transaction needs protocol level " + FeatureLevel.DATED_WRITES
                     + ", but the cluster is at level " + attempt.protocolLevel() + ".");
         }
-        while (writes.offset() < changes.length) {
-            ParsedSql sql = engine.pool.parse(writes.next().sql());
-            if (writes.code() == null || !sql.isWrite() || sql.objection() != null) {
-                throw new CommandRejectedException("The changes were not recorded by Pando's driver.");
-            }
-        }
+        requireRecordedByDriver(changes);
         try {
             beforeEvaluation(attempt, writes.hasForeignKeys());
             batch.adopt(attempt, newKeyCheck(/* isMigration= */ false), changes, dateMs);
         } catch (EffectMismatchException | SQLException e) {
             throw new CommandRejectedException("The leader cannot reproduce the transaction. " + e.getMessage());
         }
+    }
+
+    /** @throws CommandRejectedException if the changes have a statement that the driver would not have run */
+    void requireRecordedByDriver(byte[] changes) {
+        ChangesReader writes = new ChangesReader(changes);
+        while (writes.offset() < changes.length) {
+            ParsedSql sql = engine.pool.parse(writes.next().sql());
+            if (writes.code() == null || !sql.isWrite() || sql.objection() != null) {
+                throw new CommandRejectedException("The changes were not recorded by Pando's driver.");
+            }
+        }
+    }
+
+    /** Returns a new accessor of the driver's staged changes. Its store needs one. */
+    public StagedChanges newStagedChanges() {
+        return new StagedChanges(this, engine, batch);
+    }
+
+    void beforePreparing(boolean hasForeignKeys) {
+        requireNoEvaluation();
+        commitApplied();
+        startChecking();
+        useForeignKeys(hasForeignKeys);
+    }
+
+    /** Returns how many bytes can be written before the disk counts as full. Called by any thread. */
+    public long freeBytes() {
+        return link.links.space.spareBytes();
     }
 
     /** Opens a connection that only reads. Called by any thread. */
@@ -305,7 +330,7 @@ public final class RecordedDatabase implements AutoCloseable {
         checkpoints.shrinkFile();
     }
 
-    private void beginApplying() {
+    void beginApplying() {
         requireNoEvaluation();
         if (!engine.isInTransaction()) {
             engine.begin();

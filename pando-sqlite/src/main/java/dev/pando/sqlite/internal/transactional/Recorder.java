@@ -4,10 +4,11 @@ import dev.pando.CommandRejectedException;
 import dev.pando.core.feature.FeatureLevel;
 import dev.pando.service.store.Attempt;
 import dev.pando.sqlite.internal.changes.Changes;
-import dev.pando.sqlite.internal.changes.ChangesReader;
 import dev.pando.sqlite.internal.changes.Inputs;
 import dev.pando.sqlite.internal.changes.RowChecksum;
 import dev.pando.sqlite.internal.changes.Setting;
+import dev.pando.sqlite.internal.changes.Spool;
+import dev.pando.sqlite.internal.changes.SqlCode;
 import dev.pando.sqlite.internal.changes.Write;
 import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.jdbc.Compiled;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
@@ -49,11 +51,12 @@ final class Recorder extends QueryBackend {
     /** Begins a new transaction with the state before this handler. */
     private final Runnable restart;
 
-    private final Changes changes;
+    final Spool changes;
     private final Inputs ofReads;
+    private final BulkWrites bulk = new BulkWrites();
 
-    /** The size of the changes in bytes at each savepoint, by depth. */
-    private final List<Integer> savepoints = new ArrayList<>();
+    /** The position in the changes at each savepoint, by depth. */
+    private final List<Long> savepoints = new ArrayList<>();
 
     /** The inputs of the handler's running statement; null while none runs. */
     private @Nullable Inputs running;
@@ -69,12 +72,17 @@ final class Recorder extends QueryBackend {
     /** Whether a write without a savepoint has failed. Undoing that is slow, so later writes get a savepoint. */
     private boolean hasReplayed;
 
+    /** Whether recorded writes are being repeated, which nothing may interrupt. */
+    private boolean isReplaying;
+
+    /** @param spooling null if the changes stay on the heap */
     Recorder(
             WriteEngine engine,
             RowChecks rowChecks,
             ForeignKeyCheck keyCheck,
             Attempt attempt,
             boolean isReadOnly,
+            Spool.@Nullable Rule spooling,
             Runnable restart) {
         super(engine.link);
         this.engine = engine;
@@ -83,19 +91,24 @@ final class Recorder extends QueryBackend {
         this.attempt = attempt;
         this.isReadOnly = isReadOnly;
         this.restart = restart;
-        this.changes = newChanges(engine, attempt.protocolLevel());
+        this.changes = new Spool(partsFor(engine, attempt.protocolLevel()), spooling);
         this.ofReads = new Inputs(attempt::random);
     }
 
-    private static Changes newChanges(WriteEngine engine, int protocolLevel) {
+    private static Supplier<Changes> partsFor(WriteEngine engine, int protocolLevel) {
+        boolean hasForeignKeys = engine.hasForeignKeys();
         if (protocolLevel >= FeatureLevel.DATED_WRITES) {
-            return Changes.dated(engine.hasForeignKeys(), engine.code);
+            return () -> Changes.dated(hasForeignKeys, engine.code);
         }
-        return new Changes(engine.hasForeignKeys(), engine.isChecking() ? engine.code : null);
+        SqlCode code = engine.isChecking() ? engine.code : null;
+        return () -> new Changes(hasForeignKeys, code);
     }
 
     /** Returns whether SQLite should interrupt what it is running. The store's own statements always finish. */
     boolean shouldInterrupt() {
+        if (isReplaying) {
+            attempt.keepAlive();
+        }
         if (running == null || !engine.isInterruptible()) {
             return false;
         }
@@ -156,13 +169,18 @@ final class Recorder extends QueryBackend {
         ParsedSql sql = statement.parsed;
         engine.beforeWrite(sql);
         boolean hasWrongKeys = keyCheck.prepare(sql);
-        boolean hasSavepoint = hasWrongKeys || hasReplayed || !engine.mayBuffer(sql) || engine.pool.hasOpenResult();
+        boolean isBulk = changes.isLarge() && bulk.skips(sql);
+        boolean gainsWithoutSavepoint = engine.mayBuffer(sql) || (isBulk && !mayKeepRows(sql, facts));
+        boolean hasSavepoint = hasWrongKeys || hasReplayed || !gainsWithoutSavepoint || engine.pool.hasOpenResult();
+        WriteEngine.Purpose purpose = isBulk ? WriteEngine.Purpose.RECORD_UNCHECKED : WriteEngine.Purpose.RECORD;
         if (hasSavepoint) {
             engine.control("SAVEPOINT pando_statement");
         }
         Backend.Result result;
         try {
-            result = hasWrongKeys ? runWithWrongKeys(statement, values, facts) : runAndRecord(statement, values, facts);
+            result = hasWrongKeys
+                    ? runWithWrongKeys(statement, values, facts)
+                    : runAndRecord(statement, values, facts, purpose);
         } catch (SQLException e) {
             requireCatchable(e);
             if (hasWrongKeys) {
@@ -176,7 +194,7 @@ final class Recorder extends QueryBackend {
                 rollBack.run();
             } else if (hasSavepoint) {
                 undoStatement(e, sql, facts);
-            } else {
+            } else if (!isUndone(e, sql, facts)) {
                 replayFromLastSavepoint();
             }
             throw e;
@@ -192,8 +210,8 @@ final class Recorder extends QueryBackend {
     private Backend.Result runWithWrongKeys(Compiled statement, List<@Nullable Object> values, SchemaFacts facts)
             throws SQLException {
         ParsedSql sql = statement.parsed;
-        int sizeBefore = changes.size();
-        Backend.Result result = runAndRecord(statement, values, facts);
+        long sizeBefore = changes.size();
+        Backend.Result result = runAndRecord(statement, values, facts, WriteEngine.Purpose.RECORD);
         Set<String> suspects = keyCheck.verify(sql, sql.isDml() ? changedRows : 0);
         long orphans = keyCheck.countOrphans(suspects);
         if (orphans == 0) {
@@ -205,10 +223,11 @@ final class Recorder extends QueryBackend {
         if (orphans > keyCheck.countOrphans(suspects)) {
             throw keyCheck.difference(sql, "leaves rows of " + suspects + " without a parent");
         }
-        return runAndRecord(statement, values, facts);
+        return runAndRecord(statement, values, facts, WriteEngine.Purpose.RECORD);
     }
 
-    private Backend.Result runAndRecord(Compiled statement, List<@Nullable Object> values, SchemaFacts facts)
+    private Backend.Result runAndRecord(
+            Compiled statement, List<@Nullable Object> values, SchemaFacts facts, WriteEngine.Purpose purpose)
             throws SQLException {
         ParsedSql sql = statement.parsed;
         boolean readsLastRowId = facts.readsLastRowId() || sql.names().contains("LAST_INSERT_ROWID");
@@ -220,7 +239,7 @@ final class Recorder extends QueryBackend {
         WriteEngine.Outcome outcome;
         running = inputs;
         try {
-            outcome = engine.run(statement, values, WriteEngine.Purpose.RECORD);
+            outcome = engine.run(statement, values, purpose);
             rowChecks.verify(sql, engine.schema);
         } finally {
             running = null;
@@ -252,9 +271,7 @@ final class Recorder extends QueryBackend {
         int depth = savepoints.size() - 1;
         engine.control(depth < 0 ? "ROLLBACK TO pando_handler" : "ROLLBACK TO pando_" + depth);
         engine.schema.undone();
-        ChangesReader recorded = new ChangesReader(changes.toBytes());
-        recorded.skipTo(depth < 0 ? 0 : savepoints.get(depth));
-        engine.replayer.replay(recorded, changes.size(), attempt.dateMs());
+        replay(depth < 0 ? 0 : savepoints.get(depth), changes.size());
         engine.useSettings(settings);
         engine.scratch.setLastRowId(lastRowId);
     }
@@ -264,13 +281,21 @@ final class Recorder extends QueryBackend {
      * handler's open results.
      */
     private void undoStatement(SQLException error, ParsedSql sql, SchemaFacts facts) {
-        boolean isConflict = error instanceof SQLiteException sqlite && CONFLICTS.contains(sqlite.getResultCode());
-        boolean mayKeepRows = facts.hasOrFail() || sql.names().contains("FAIL") || facts.hasVirtualTables();
-        if (!isConflict || mayKeepRows || !sql.isDml()) {
+        if (!isUndone(error, sql, facts)) {
             engine.control("ROLLBACK TO pando_statement");
             engine.schema.undone();
         }
         engine.control("RELEASE pando_statement");
+    }
+
+    /** Returns whether SQLite has certainly undone a failed statement. */
+    private static boolean isUndone(SQLException error, ParsedSql sql, SchemaFacts facts) {
+        boolean isConflict = error instanceof SQLiteException sqlite && CONFLICTS.contains(sqlite.getResultCode());
+        return isConflict && sql.isDml() && !mayKeepRows(sql, facts);
+    }
+
+    private static boolean mayKeepRows(ParsedSql sql, SchemaFacts facts) {
+        return facts.hasOrFail() || sql.names().contains("FAIL") || facts.hasVirtualTables();
     }
 
     /** Rebuilds the state before the failed statement, after {@code ON CONFLICT ROLLBACK} has undone the batch. */
@@ -285,12 +310,22 @@ final class Recorder extends QueryBackend {
     /** Begins a new transaction, and repeats the recorded writes and savepoints. */
     void replayAll() {
         restart.run();
-        ChangesReader recorded = new ChangesReader(changes.toBytes());
+        long position = 0;
         for (int depth = 0; depth < savepoints.size(); depth++) {
-            engine.replayer.replay(recorded, savepoints.get(depth), attempt.dateMs());
+            replay(position, savepoints.get(depth));
+            position = savepoints.get(depth);
             engine.control("SAVEPOINT pando_" + depth);
         }
-        engine.replayer.replay(recorded, changes.size(), attempt.dateMs());
+        replay(position, changes.size());
+    }
+
+    private void replay(long from, long to) {
+        isReplaying = true;
+        try {
+            changes.forEachPart(from, to, (part, end) -> engine.replayer.replay(part, end, attempt.dateMs()));
+        } finally {
+            isReplaying = false;
+        }
     }
 
     /**
@@ -426,6 +461,12 @@ final class Recorder extends QueryBackend {
 
     /** Checks what the returned handler has left, and returns its changes. */
     byte[] finish() throws SQLException {
+        checkEnd();
+        return changes.toBytes();
+    }
+
+    /** Throws unless the changes may be committed. */
+    void checkEnd() throws SQLException {
         checkLimits();
         if (engine.schema.facts().hasTemporaryObjects()) {
             throw new CommandRejectedException(SqlRules.TEMPORARY_OBJECT);
@@ -438,6 +479,5 @@ final class Recorder extends QueryBackend {
         if (mayHaveDeferred) {
             engine.scratch.checkNoSurplus();
         }
-        return changes.toBytes();
     }
 }

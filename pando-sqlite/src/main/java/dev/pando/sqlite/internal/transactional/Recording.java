@@ -1,6 +1,7 @@
 package dev.pando.sqlite.internal.transactional;
 
 import dev.pando.sqlite.internal.changes.Setting;
+import dev.pando.sqlite.internal.changes.Spool;
 import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.jdbc.StatementPool;
 import dev.pando.sqlite.internal.transactional.engine.WriteEngine;
@@ -11,7 +12,7 @@ import java.sql.SQLException;
  * rolled back at any time between two statements, and later be restored on the same state. One thread at a time uses
  * the database.
  */
-public final class Recording {
+public final class Recording implements AutoCloseable {
     private final WriteEngine engine;
     private final EvaluationTransaction transaction;
     private final Recorder recorder;
@@ -68,5 +69,27 @@ public final class Recording {
         suspend();
         transaction.keep(changes, dateMs);
         return changes;
+    }
+
+    /** Returns the size of the changes in bytes. */
+    public long size() {
+        return recorder.changes.size();
+    }
+
+    /**
+     * Like {@link #finish}, for changes that are to be staged. They are all in the spool's file then, and the caller
+     * rolls them back.
+     */
+    public Spool finishInFile() throws SQLException {
+        recorder.checkEnd();
+        engine.link.links.requireOwnContent();
+        recorder.changes.flush();
+        return recorder.changes;
+    }
+
+    /** Deletes the file of the changes, if they have one. */
+    @Override
+    public void close() {
+        recorder.changes.close();
     }
 }

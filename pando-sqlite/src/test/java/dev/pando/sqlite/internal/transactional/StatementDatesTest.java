@@ -47,7 +47,8 @@ final class StatementDatesTest {
         recording = pair.leader.record(
                 attempt,
                 new Recording.State(
-                        /* hasForeignKeys= */ true, /* settings= */ 0, /* lastRowId= */ 0, /* changedRows= */ 0));
+                        /* hasForeignKeys= */ true, /* settings= */ 0, /* lastRowId= */ 0, /* changedRows= */ 0),
+                /* spooling= */ null);
     }
 
     private String runAt(int second, String sql) throws Exception {

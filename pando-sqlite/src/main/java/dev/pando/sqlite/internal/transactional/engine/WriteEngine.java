@@ -58,10 +58,16 @@ public final class WriteEngine {
     public enum Purpose {
         /** For a handler: the rows of {@code RETURNING}, the {@link #changed} rows, and their checksum. */
         RECORD,
+        /** Like {@link #RECORD}, without the checksum. */
+        RECORD_UNCHECKED,
         /** For a replay: the checksum. */
         COMPARE,
         /** For a replay: only the number of rows. */
-        COUNT
+        COUNT;
+
+        private boolean isRecorded() {
+            return this == RECORD || this == RECORD_UNCHECKED;
+        }
     }
 
     /**
@@ -237,11 +243,10 @@ public final class WriteEngine {
             throws SQLException {
         ParsedSql sql = statement.parsed;
         SchemaFacts facts = schema.facts();
-        boolean hasChecksum = isChecking() && purpose != Purpose.COUNT;
+        boolean hasChecksum = isChecking() && (purpose == Purpose.RECORD || purpose == Purpose.COMPARE);
         if (keyTriggers != null && sql.isDml()) {
             // A new trigger would abort the handler's open results.
-            hasChecksum &=
-                    keyTriggers.update(facts, /* mayChange= */ purpose != Purpose.RECORD || !pool.hasOpenResult());
+            hasChecksum &= keyTriggers.update(facts, /* mayChange= */ !purpose.isRecorded() || !pool.hasOpenResult());
         } else if (keyTriggers != null && sql.hasVerb("ALTER") && facts.hasTemporaryObjects()) {
             keyTriggers.dropAll(); // SQLite confuses their table with a temporary one of the same name
         }
@@ -252,7 +257,7 @@ public final class WriteEngine {
         long changedRows;
         changed.begin(facts, purpose != Purpose.COUNT);
         try {
-            rows = execute(statement, values, facts, purpose == Purpose.RECORD);
+            rows = execute(statement, values, facts, purpose.isRecorded());
             changedRows = sql.isDml() ? counters.changes() : 0;
             changed.end();
             removeTracesOfBatching(sql, facts);
