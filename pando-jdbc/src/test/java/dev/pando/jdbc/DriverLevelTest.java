@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Raft;
+import dev.pando.sqlite.internal.connection.Extensions;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -23,7 +24,7 @@ final class DriverLevelTest {
     /** Starts the member, runs one statement, and returns the store's level before the member stops. */
     private int levelAfter(String sql, int maxLevel) throws SQLException {
         String url = "jdbc:pando:" + dir.resolve("data");
-        Preparations observer = new Preparations();
+        Preparations observer = new Preparations(Extensions.NONE);
         PandoDriver.start(url, observer.optionsFor(url, Raft.options().maxProtocolLevel(maxLevel)));
         try (Connection db = DriverManager.getConnection(url)) {
             rows(db, sql);

@@ -25,7 +25,7 @@ final class FullDiskTest {
     private static final String INSERT = "INSERT INTO t VALUES (zeroblob(4000000))";
 
     @ParameterizedTest
-    @ValueSource(strings = {"alone", "checkpoint", "follower"})
+    @ValueSource(strings = {"alone", "checkpoint", "large", "largeForTheLeader", "filling", "follower"})
     void memberServesAgainOnceThereIsSpace(String scenario, @TempDir Path dir) throws Exception {
         SmallDisk disk = new SmallDisk(dir);
         assumeTrue(disk.canMount(), "A small disk needs a mount namespace, which requires root and unshare.");
@@ -41,6 +41,9 @@ final class FullDiskTest {
             switch (arguments[1]) {
                 case "alone" -> rejectsWritesAndServesReads(disk);
                 case "checkpoint" -> losesNoRecordInAFailedCheckpoint(disk);
+                case "filling" -> freesTheSpaceOfAWriteThatFillsTheDisk(disk);
+                case "large" -> rejectsALargeTransactionEarly(disk);
+                case "largeForTheLeader" -> rejectsWhatTheLeaderCannotStore(disk, dir);
                 default -> catchesUpAsAFollower(disk, dir);
             }
         }
@@ -93,6 +96,65 @@ final class FullDiskTest {
                 assertThat(rows(db, INSERT, COUNT)).isEqualTo("1");
                 assertThat(SqlService.SERVICE.of(member).withKey("key").submit(count))
                         .startsWith("0|");
+            }
+        }
+
+        private static void importRows(Connection db, int megabytes) throws SQLException {
+            rows(db, "BEGIN");
+            for (int i = 0; i < megabytes * 10; i++) {
+                rows(db, "INSERT INTO t VALUES ('" + i + "x".repeat(100_000) + "')");
+            }
+        }
+
+        /** The statement is short, so only SQLite notices its size. */
+        private static void freesTheSpaceOfAWriteThatFillsTheDisk(SmallDisk disk) throws Exception {
+            String url = urlOn(disk);
+            Member member = PandoDriver.start(url, SqlService.options(url).segmentBytes(1 << 20));
+            try (Connection db = DriverManager.getConnection(url)) {
+                rows(db, "CREATE TABLE t (v)");
+
+                assertThatThrownBy(() -> rows(db, "INSERT INTO t VALUES (zeroblob(100000000))"))
+                        .hasMessageContaining("disk is full");
+
+                long deadlineNanos = System.nanoTime() + RealClock.TIMEOUT.toNanos();
+                while (disk.directory().toFile().getUsableSpace() < 32 << 20) {
+                    assertThat(deadlineNanos - System.nanoTime()).isPositive();
+                    Thread.yield();
+                }
+                member.awaitReady(RealClock.TIMEOUT);
+                assertThat(rows(db, INSERT, COUNT)).isEqualTo("1");
+            }
+        }
+
+        private static void rejectsALargeTransactionEarly(SmallDisk disk) throws Exception {
+            String url = urlOn(disk);
+            Member member = PandoDriver.start(url, SqlService.options(url).segmentBytes(1 << 20));
+            try (Connection db = DriverManager.getConnection(url)) {
+                rows(db, "CREATE TABLE t (v)");
+
+                Sql.failsWith("53100", () -> importRows(db, 1_000));
+
+                rows(db, "ROLLBACK");
+                assertThat(member.readiness().isReady()).isTrue();
+                importRows(db, 1);
+                assertThat(rows(db, "COMMIT", COUNT)).isEqualTo("10");
+            }
+        }
+
+        private static void rejectsWhatTheLeaderCannotStore(SmallDisk disk, Path dir) throws Exception {
+            String leaderUrl = urlOn(disk) + "&listen=127.0.0.1:0&found=true";
+            Member leader =
+                    PandoDriver.start(leaderUrl, SqlService.options(leaderUrl).segmentBytes(1 << 20));
+            String url = "jdbc:pando:" + dir.resolve("other") + "?listen=127.0.0.1:0&read-replica=true&join="
+                    + leader.self().address();
+            try (Connection db = DriverManager.getConnection(url)) {
+                rows(db, "CREATE TABLE t (v)");
+                importRows(db, (int) (disk.directory().toFile().getUsableSpace() / 3_000_000));
+
+                assertThatThrownBy(() -> rows(db, "COMMIT")).hasMessageContaining("needs 4 times as much space");
+
+                assertThat(rows(db, COUNT)).isEqualTo("0");
+                assertThat(leader.readiness().isReady()).isTrue();
             }
         }
 

@@ -4,6 +4,7 @@ import static dev.pando.jdbc.Sql.elsewhere;
 import static dev.pando.jdbc.Sql.failsWith;
 import static dev.pando.jdbc.Sql.rows;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Member;
 import dev.pando.service.store.SharedStore;
@@ -165,7 +166,12 @@ final class StagedCommitTest {
     void commitOfAStoppedSenderFailsWithAKnownOutcomeAndFreesTheSlot() throws Exception {
         PandoDriver.stop(cluster.urls.get(1));
 
-        failsWith(Sql.CONNECTION_FAILURE, commit);
+        // The state is 40001 if a request is rejected before the member reports that it has stopped.
+        assertThatThrownBy(commit::get)
+                .cause()
+                .isInstanceOfSatisfying(
+                        SQLException.class,
+                        error -> assertThat(error.getSQLState()).isIn("08006", "40001"));
 
         release();
         try (Connection other = cluster.connect(2);

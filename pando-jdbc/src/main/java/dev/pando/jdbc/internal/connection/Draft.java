@@ -254,6 +254,12 @@ final class Draft implements Drafter {
             }
             database.awaitRebuild(e, limits);
             return Optional.empty();
+        } catch (OutOfMemoryError e) {
+            forgetRecording(); // it may end in half a write
+            throw Errors.outOfMemory(e);
+        } catch (Error e) {
+            forgetRecording();
+            throw e;
         }
     }
 

@@ -27,8 +27,8 @@ final class DraftAttempt implements Attempt {
 
     private static final long BYTES_PER_SPACE_CHECK = 1 << 20;
 
-    /** A draft has its changes on disk twice. Staging them needs two further copies. */
-    private static final int FURTHER_COPIES = 2;
+    /** A draft has its changes on disk twice. Staging them needs three further copies. */
+    private static final int FURTHER_COPIES = 3;
 
     private final MemberDatabase database;
     private final DriverEnvironment environment;
@@ -185,7 +185,7 @@ final class DraftAttempt implements Attempt {
             if (Objects.requireNonNull(store).freeBytes() / FURTHER_COPIES < changeBytes) {
                 return new SQLException(
                         "The disk is too full for a transaction of " + changeBytes + " bytes, so it was rolled back. It"
-                                + " needs four times that space on each member.",
+                                + " needs five times that space.",
                         "53100");
             }
         }

@@ -216,6 +216,14 @@ final class Errors {
                 cause);
     }
 
+    static SQLException outOfMemory(OutOfMemoryError cause) {
+        return new SQLNonTransientException(
+                "The heap is too small for the statement, so its transaction was rolled back. Each value must fit the"
+                        + " heap five times. Raise -Xmx, or store the value in parts.",
+                "53200",
+                cause);
+    }
+
     static boolean isOfResultFile(SQLException error) {
         return FILE_FAILED.equals(error.getSQLState());
     }

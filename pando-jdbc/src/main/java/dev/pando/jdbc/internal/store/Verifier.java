@@ -72,6 +72,10 @@ final class Verifier {
         if (failure instanceof EffectMismatchException || failure instanceof CommandRejectedException) {
             return new CommandRejectedException("The leader cannot reproduce the transaction. " + failure.getMessage());
         }
+        if (failure instanceof OutOfMemoryError) { // a retry would fail too
+            return new CommandRejectedException("The leader's heap is too small for a value, so nothing was changed."
+                    + " Raise -Xmx on all members, or store the value in parts.");
+        }
         return new NotDoneException("The leader could not run the transaction, so nothing was changed: " + failure);
     }
 }

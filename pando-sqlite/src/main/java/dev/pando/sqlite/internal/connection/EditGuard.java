@@ -148,6 +148,12 @@ final class EditGuard {
         return index.unmovedBytes();
     }
 
+    /** See {@link WalIndex#committedBytes}. Returns the greatest value once the files are no longer the store's own. */
+    synchronized long committedLogBytes() {
+        compare(Scope.COMMITS);
+        return state == State.IDLE ? index.committedBytes() : Long.MAX_VALUE;
+    }
+
     /** Called before the store writes to the database file, which would hide an earlier edit. */
     synchronized void beforeMove() {
         compare(Scope.CONTENT);

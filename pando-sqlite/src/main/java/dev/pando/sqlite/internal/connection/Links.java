@@ -187,6 +187,11 @@ public final class Links implements AutoCloseable {
         return Objects.requireNonNull(guard).unmovedBytes();
     }
 
+    /** Returns the length of a protected database's write-ahead log, up to the end of the last commit. */
+    public long committedLogBytes() {
+        return Objects.requireNonNull(guard).committedLogBytes();
+    }
+
     /** Runs a WAL checkpoint on a protected database, so that its writes do not count as an edit. */
     public <T> T whileMovingLog(Supplier<T> move) {
         EditGuard current = Objects.requireNonNull(guard);

@@ -104,8 +104,12 @@ final class WalIndex implements AutoCloseable {
 
     /** Returns whether the log lacks the end of the last commit. */
     boolean hasShortLog() throws IOException {
-        long neededBytes = LOG_HEADER_BYTES + frames() * (FRAME_HEADER_BYTES + pageBytes());
-        return frames() > 0 && log.length() < neededBytes && isStillCurrent();
+        return frames() > 0 && log.length() < committedBytes() && isStillCurrent();
+    }
+
+    /** Returns the length of the log up to the end of the last commit. */
+    long committedBytes() {
+        return LOG_HEADER_BYTES + frames() * (FRAME_HEADER_BYTES + pageBytes());
     }
 
     /** Returns whether the last read is consistent and current. Another thread may have restarted the log since. */

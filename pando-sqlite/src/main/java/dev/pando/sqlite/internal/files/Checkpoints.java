@@ -30,6 +30,8 @@ public final class Checkpoints implements AutoCloseable {
     /** The length of the write-ahead log at which SQLite would move it by default. */
     private static final int FRAMES_WORTH_MOVING = 1_000;
 
+    private static final long MAX_UNUSED_LOG_BYTES = 8 << 20;
+
     private static final int PAGES_PER_SYNC = 1_024;
     private static final int PAGES_WORTH_SHRINKING = 64;
 
@@ -172,6 +174,29 @@ public final class Checkpoints implements AutoCloseable {
         } else if (bytes >= waitAtBytes) {
             boolean unused = mover.truncate(writer);
             waitAtBytes = Math.max(Link.LOG_LIMIT_BYTES, 2 * mover.logBytes());
+        }
+    }
+
+    /**
+     * Frees the disk space that a large transaction has used before its rollback. SQLite would first move the committed
+     * part of the log, for which that transaction may have left no space. Called between the writer's transactions.
+     */
+    public void afterRollback() {
+        if (mover.logBytes() > MAX_UNUSED_LOG_BYTES) {
+            boolean unused = writer.gate.runIfFree(this::truncateAfterLastCommit);
+        }
+    }
+
+    private boolean truncateAfterLastCommit() {
+        long committedBytes = links.committedLogBytes();
+        if (mover.logBytes() - committedBytes <= MAX_UNUSED_LOG_BYTES) {
+            return false;
+        }
+        try (RandomAccessFile log = new RandomAccessFile(file + "-wal", "rw")) {
+            log.setLength(committedBytes);
+            return true;
+        } catch (IOException e) {
+            return false; // the log only stays large
         }
     }
 

@@ -250,6 +250,7 @@ public final class RecordedDatabase implements AutoCloseable {
         }
         link.links.requireIntact();
         endEvaluation();
+        checkpoints.afterRollback();
     }
 
     private void endEvaluation() {
