@@ -186,7 +186,9 @@ public final class Changes {
 
     private ByteBuffer reserve(int bytes) {
         if (buffer.remaining() < bytes) {
-            int capacity = Math.max(2 * buffer.capacity(), Math.addExact(size(), bytes));
+            int neededBytes = Math.addExact(size(), bytes);
+            int spareBytes = neededBytes / 16; // or the few bytes after a large value would double the buffer
+            int capacity = Math.max(2 * buffer.capacity(), Math.addExact(neededBytes, spareBytes));
             buffer = ByteBuffer.allocate(capacity).put(buffer.flip());
         }
         return buffer;
