@@ -193,6 +193,25 @@ final class LargeTransactionTest {
     }
 
     @Test
+    void databaseFileShrinksAfterADeletion() throws Exception {
+        rows(db, "INSERT INTO t VALUES (0, zeroblob(10000000))");
+        db.commit();
+
+        rows(db, "DELETE FROM t");
+        insert("t", 1, MANY);
+        db.commit();
+
+        assertThat(liveFileBytes()).isLessThan(1_000_000);
+    }
+
+    private long liveFileBytes() throws Exception {
+        try (Stream<Path> files = Files.walk(dir.resolve("data/state-machines"))) {
+            return Files.size(
+                    files.filter(file -> file.endsWith("data.db")).findAny().orElseThrow());
+        }
+    }
+
+    @Test
     void deferredForeignKeyIsCheckedAtTheEnd() throws SQLException {
         rows(db, "CREATE TABLE c (id REFERENCES t DEFERRABLE INITIALLY DEFERRED, v)");
         insert("c", 1, MANY);

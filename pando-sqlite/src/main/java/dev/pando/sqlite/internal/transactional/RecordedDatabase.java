@@ -199,6 +199,11 @@ public final class RecordedDatabase implements AutoCloseable {
         useForeignKeys(hasForeignKeys);
     }
 
+    /** Makes the file shrink after the open transaction, if that has freed pages. */
+    void noteFreedPages() {
+        checkpoints.beforeCommit();
+    }
+
     /** Returns how many bytes can be written before the disk counts as full. Called by any thread. */
     public long freeBytes() {
         return link.links.space.spareBytes();

@@ -105,6 +105,7 @@ public final class StagedChanges {
                 checkDeferred();
             }
             engine.resetSettings();
+            database.noteFreedPages(); // the commit will find none
             statement.executeUpdate("PRAGMA main.incremental_vacuum");
         } catch (SQLException e) {
             throw link.links.failure(e);
