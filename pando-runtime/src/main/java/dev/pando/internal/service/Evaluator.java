@@ -47,7 +47,7 @@ public interface Evaluator<R> {
     }
 
     /**
-     * Returns a number that grows while this state machine does long work for the call that the state machine loop is
+     * Returns a number that changes while this state machine does long work for the call that the state machine loop is
      * in. The limits on that call, and on a start or join that waits for it, count from the number's last change. A
      * handler's timeout does not. Called by any thread, also after {@code close}, and must neither block nor throw.
      */

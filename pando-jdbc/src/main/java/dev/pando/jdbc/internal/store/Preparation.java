@@ -4,7 +4,6 @@ import dev.pando.sqlite.internal.transactional.StagedChanges;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,15 +28,14 @@ final class Preparation implements Drafter {
 
     private final SharedWriter writer;
     private final StagedChanges changes;
-    private final AtomicLong progress;
+    private final Progress progress;
 
     private volatile State state = State.RUNNING;
     private volatile @Nullable Throwable failure;
     private volatile boolean isCancelled;
     private volatile long nanos;
 
-    /** @param progress grows while the changes run */
-    Preparation(StagedCommit staged, SharedWriter writer, StagedChanges changes, AtomicLong progress) {
+    Preparation(StagedCommit staged, SharedWriter writer, StagedChanges changes, Progress progress) {
         this.staged = staged;
         this.writer = writer;
         this.changes = changes;
@@ -91,7 +89,7 @@ final class Preparation implements Drafter {
     }
 
     private boolean shouldStop() {
-        progress.incrementAndGet();
+        progress.step();
         return isCancelled || writer.isWanted() || writer.isClosed();
     }
 

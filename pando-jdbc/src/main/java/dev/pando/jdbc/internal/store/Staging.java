@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +20,7 @@ public final class Staging {
     private final StagedChanges changes;
     private final Records records;
     private final Runnable onPrepared;
-    private final AtomicLong progress = new AtomicLong();
+    private final Progress progress = new Progress(System::nanoTime);
 
     /** The commit whose preparation has ended, and about which the leader has not been told; null if there is none. */
     private final AtomicReference<@Nullable StagedCommit> unreported = new AtomicReference<>();
@@ -61,9 +60,9 @@ public final class Staging {
         return preparation;
     }
 
-    /** Returns a number that grows while staged changes run. Called by any thread. */
+    /** See {@link Progress#value}. Called by any thread. */
     long progress() {
-        return progress.get();
+        return progress.value();
     }
 
     /** Returns null if no commit is staged. Called by any thread. */
@@ -134,14 +133,25 @@ public final class Staging {
         if (ended != null) {
             ended.cancel(); // its thread may not have begun
         }
+        long workNanos;
         if (isPrepared) {
-            preparedNanos += Objects.requireNonNull(ended).nanos();
+            workNanos = Objects.requireNonNull(ended).nanos();
+            preparedNanos += workNanos;
         } else {
-            writer.reserve();
-            changes.prepare(published.chunks(), published.dateMs(), this::noteProgress);
+            workNanos = prepareNow(published);
         }
+        // SQLite's commit may read and rewrite its whole log, which reports no progress, but is quicker than the work.
+        progress.allow(workNanos);
         changes.publish();
         change(null);
+    }
+
+    /** Returns how long that has taken. */
+    private long prepareNow(StagedCommit published) {
+        writer.reserve();
+        long startNanos = System.nanoTime();
+        changes.prepare(published.chunks(), published.dateMs(), this::noteProgress);
+        return System.nanoTime() - startNanos;
     }
 
     long takePreparedNanos() {
@@ -151,7 +161,7 @@ public final class Staging {
     }
 
     private boolean noteProgress() {
-        progress.incrementAndGet();
+        progress.step();
         return false;
     }
 
@@ -164,6 +174,7 @@ public final class Staging {
 
     /** Starts a preparation if one is due. */
     void afterBatch() {
+        progress.endAllowance();
         StagedCommit complete = staged;
         boolean isDue = preparation == null || preparation.state() == Preparation.State.DROPPED;
         if (complete == null || !complete.isComplete() || !isDue) {
