@@ -148,10 +148,14 @@ final class EditGuard {
         return index.unmovedBytes();
     }
 
-    /** See {@link WalIndex#committedBytes}. Returns the greatest value once the files are no longer the store's own. */
-    synchronized long committedLogBytes() {
+    /** See {@link WalIndex#unusedBytes}. Returns 0 once the files are no longer the store's own. */
+    synchronized long unusedLogBytes() {
         compare(Scope.COMMITS);
-        return state == State.IDLE ? index.committedBytes() : Long.MAX_VALUE;
+        try {
+            return state == State.IDLE ? index.unusedBytes() : 0;
+        } catch (IOException e) {
+            return 0; // the next write reports a failure that persists
+        }
     }
 
     /** Called before the store writes to the database file, which would hide an earlier edit. */

@@ -187,9 +187,9 @@ public final class Links implements AutoCloseable {
         return Objects.requireNonNull(guard).unmovedBytes();
     }
 
-    /** Returns the length of a protected database's write-ahead log, up to the end of the last commit. */
-    public long committedLogBytes() {
-        return Objects.requireNonNull(guard).committedLogBytes();
+    /** Returns how much of a protected database's write-ahead log follows the last commit. */
+    public long unusedLogBytes() {
+        return Objects.requireNonNull(guard).unusedLogBytes();
     }
 
     /** Runs a WAL checkpoint on a protected database, so that its writes do not count as an edit. */

@@ -107,8 +107,12 @@ final class WalIndex implements AutoCloseable {
         return frames() > 0 && log.length() < committedBytes() && isStillCurrent();
     }
 
-    /** Returns the length of the log up to the end of the last commit. */
-    long committedBytes() {
+    /** Returns how much of the log follows the last commit. */
+    long unusedBytes() throws IOException {
+        return Math.max(0, log.length() - committedBytes());
+    }
+
+    private long committedBytes() {
         return LOG_HEADER_BYTES + frames() * (FRAME_HEADER_BYTES + pageBytes());
     }
 

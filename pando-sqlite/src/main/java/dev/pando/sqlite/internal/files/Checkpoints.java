@@ -182,18 +182,15 @@ public final class Checkpoints implements AutoCloseable {
      * part of the log, for which that transaction may have left no space. Called between the writer's transactions.
      */
     public void afterRollback() {
-        if (mover.logBytes() > MAX_UNUSED_LOG_BYTES) {
+        if (links.unusedLogBytes() > MAX_UNUSED_LOG_BYTES) {
             boolean unused = writer.gate.runIfFree(this::truncateAfterLastCommit);
         }
     }
 
     private boolean truncateAfterLastCommit() {
-        long committedBytes = links.committedLogBytes();
-        if (mover.logBytes() - committedBytes <= MAX_UNUSED_LOG_BYTES) {
-            return false;
-        }
+        long unusedBytes = links.unusedLogBytes(); // the mover may have truncated the log since
         try (RandomAccessFile log = new RandomAccessFile(file + "-wal", "rw")) {
-            log.setLength(committedBytes);
+            log.setLength(log.length() - unusedBytes);
             return true;
         } catch (IOException e) {
             return false; // the log only stays large
