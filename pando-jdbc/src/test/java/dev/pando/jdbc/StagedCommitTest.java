@@ -140,8 +140,8 @@ final class StagedCommitTest {
 
     @Test
     void otherWritersAndCommandsWait() throws Exception {
-        try (Connection impatient = cluster.connect(2, /* busyTimeoutMs= */ 0)) {
-            failsWith(Sql.SERIALIZATION_FAILURE, () -> rows(impatient, "DELETE FROM t"));
+        try (Connection writer = cluster.connect(2, /* busyTimeoutMs= */ 0)) {
+            failsWith(Sql.SERIALIZATION_FAILURE, () -> rows(writer, "DELETE FROM t"));
         }
         Future<String> command = SqlService.SERVICE.of(cluster.memberAt(2)).submitAsync(new SqlService.Run(STATE));
 
