@@ -79,7 +79,7 @@ final class PooledErrorsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ATTACH 'other.db' AS other", "CREATE TEMP TABLE left_over (v)"})
+    @ValueSource(strings = {"ATTACH 'other.db' AS other", "INSERT INTO pando_records VALUES (1, 1)"})
     void springTreatsAForbiddenStatementAsNonTransient(String sql) {
         JdbcTemplate jdbc = new JdbcTemplate(source);
 

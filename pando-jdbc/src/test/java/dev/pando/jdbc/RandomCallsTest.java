@@ -59,12 +59,33 @@ final class RandomCallsTest {
             PRAGMA table_info(x)
             PRAGMA user_version = #
             PRAGMA user_version
+            CREATE TEMP TABLE m (id INTEGER PRIMARY KEY, v UNIQUE, g AS (id + 1))
+            CREATE TEMP TABLE IF NOT EXISTS n AS SELECT * FROM k
+            CREATE TEMP VIEW w AS SELECT * FROM p JOIN m USING (id)
+            CREATE INDEX by_value ON n (v)
+            CREATE TEMP TRIGGER noted AFTER INSERT ON c BEGIN INSERT INTO n VALUES (new.p, new.v); END
+            INSERT INTO m (v) VALUES (#)
+            INSERT INTO m (v) VALUES (?) RETURNING id
+            INSERT OR ROLLBACK INTO m VALUES (#, ?)
+            INSERT INTO n SELECT id, v FROM p WHERE id > #
+            DELETE FROM n WHERE rowid % 3 = # % 3
+            UPDATE p SET v = # WHERE id IN (SELECT id FROM m)
+            INSERT INTO k VALUES (last_insert_rowid(), changes())
+            SELECT last_insert_rowid(), changes()
+            SELECT * FROM m
+            SELECT rowid, * FROM temp.n
+            SELECT * FROM w ORDER BY id
+            PRAGMA table_info(m)
+            DROP TABLE m
+            DROP TRIGGER noted
             SAVEPOINT a
             RELEASE a
             ROLLBACK TO a
             BEGIN IMMEDIATE
             COMMIT
             ROLLBACK""".lines().toList();
+
+    private static final int CONTEXT_CALLS = 20;
 
     private static final List<Object> VALUES =
             Arrays.asList(null, 3, Long.MIN_VALUE, 0.1, true, "", "\u00e9", new byte[] {65}, new Timestamp(86_400_123));
@@ -79,11 +100,17 @@ final class RandomCallsTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void resultsMetadataAndErrorsEqualThoseOfThePlainDriver(int seed) throws SQLException {
-        String parameters = seed % 2 == 0 ? "?foreign_keys=true&date_class=TEXT" : "";
+        String parameters = seed % 2 == 0 ? "?foreign_keys=true&date_class=TEXT" : "?foreign_keys=false";
+        parameters += seed % 4 < 2 ? "&transaction_mode=DEFERRED" : "";
         String url = "jdbc:pando:" + dir.resolve("data") + parameters;
         try {
-            assertThat(outcomesOf(url, seed))
-                    .containsExactlyElementsOf(outcomesOf("jdbc:sqlite:" + dir.resolve("plain.db") + parameters, seed));
+            List<String> actual = outcomesOf(url, seed);
+            List<String> expected = outcomesOf("jdbc:sqlite:" + dir.resolve("plain.db") + parameters, seed);
+            for (int i = 0; i < expected.size(); i++) {
+                assertThat(actual.get(i))
+                        .as("after%n%s%n", String.join("\n", expected.subList(Math.max(0, i - CONTEXT_CALLS), i)))
+                        .isEqualTo(expected.get(i));
+            }
         } finally {
             PandoDriver.stop(url);
         }
@@ -115,7 +142,8 @@ final class RandomCallsTest {
         try {
             return call.call();
         } catch (SQLException e) {
-            return e.getErrorCode() + " " + e.getMessage().toLowerCase(Locale.ROOT);
+            return e.getErrorCode() + " " + e.getMessage().toLowerCase(Locale.ROOT) + " "
+                    + Arrays.toString(e.getSuppressed());
         } catch (Exception e) {
             throw new AssertionError(e);
         }
@@ -165,6 +193,15 @@ final class RandomCallsTest {
         String template = STATEMENTS.get(random.nextInt(STATEMENTS.size()));
         String sql = Pattern.compile("#").matcher(template).replaceAll(match -> "" + random.nextInt(9));
         Object value = VALUES.get(random.nextInt(VALUES.size()));
+        try {
+            return execute(db, sql, value);
+        } catch (SQLException e) {
+            e.addSuppressed(new SQLException(sql));
+            throw e;
+        }
+    }
+
+    private static String execute(Connection db, String sql, Object value) throws SQLException {
         try (PreparedStatement statement = db.prepareStatement(sql)) {
             if (statement.getParameterMetaData().getParameterCount() > 0) {
                 statement.setObject(1, value);

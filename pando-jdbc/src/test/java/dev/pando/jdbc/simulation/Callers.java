@@ -96,11 +96,12 @@ final class Callers {
     }
 
     private Connection connect(DriverProcess process) throws SQLException {
-        return process.connect(Duration.ofMillis(random.oneOf(BUSY_TIMEOUTS_MS)), Consistency.LINEARIZABLE);
+        Duration busyTimeout = Duration.ofMillis(random.oneOf(BUSY_TIMEOUTS_MS));
+        return process.connect(busyTimeout, Consistency.LINEARIZABLE, /* defersLock= */ random.happens(300));
     }
 
     private void runOrdinary(Scenarios scenarios) throws SQLException {
-        switch (random.nextInt(13)) {
+        switch (random.nextInt(14)) {
             case 0, 1 -> scenarios.writeAlone();
             case 2 -> scenarios.readAlone();
             case 3, 4 -> scenarios.onlyRead();
@@ -111,6 +112,7 @@ final class Callers {
                 scenarios.pay("payment " + payments);
             }
             case 9 -> scenarios.largeTransaction();
+            case 10 -> scenarios.writeThroughTemporaryTable();
             default -> scenarios.transaction();
         }
     }

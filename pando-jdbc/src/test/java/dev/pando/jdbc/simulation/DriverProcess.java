@@ -76,8 +76,12 @@ final class DriverProcess {
     }
 
     Connection connect(Duration busyTimeout, Consistency consistency) throws SQLException {
-        Connection connection = database.connect(
-                new ConnectionOptions("jdbc:pando:", OPTIONS, busyTimeout, Duration.ofSeconds(30), consistency));
+        return connect(busyTimeout, consistency, /* defersLock= */ false);
+    }
+
+    Connection connect(Duration busyTimeout, Consistency consistency, boolean defersLock) throws SQLException {
+        Connection connection = database.connect(new ConnectionOptions(
+                "jdbc:pando:", OPTIONS, busyTimeout, Duration.ofSeconds(30), consistency, defersLock));
         opened.add(connection);
         return connection;
     }

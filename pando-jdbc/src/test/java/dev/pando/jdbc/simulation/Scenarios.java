@@ -184,6 +184,32 @@ final class Scenarios {
         }
     }
 
+    /** Keeps a write's row in a temporary table too, which must show whether that write was committed. */
+    void writeThroughTemporaryTable() throws SQLException {
+        long operation = oracle.newOperation();
+        int topic = random.nextInt(TOPICS);
+        sql.execute("CREATE TEMP TABLE IF NOT EXISTS wanted (operation)");
+        sql.execute("DELETE FROM wanted");
+        sql.execute("INSERT INTO wanted VALUES (" + operation + ")");
+        think();
+        db.setAutoCommit(false);
+        long position = queryLong(
+                sql,
+                "INSERT INTO journal SELECT NULL, operation, " + topic + ", (" + latestOf(topic)
+                        + ") FROM wanted RETURNING position");
+        sql.execute("UPDATE wanted SET operation = -operation");
+        think();
+        commit(operation, topic, () -> {
+            db.commit();
+            return position;
+        });
+        db.setAutoCommit(true);
+        long kept = queryLong(sql, "SELECT operation FROM wanted");
+        require(wasAborted || kept == -operation, "TemporaryTableIsKept", "it has " + kept + " after " + operation);
+        sql.execute("DROP TABLE wanted");
+        reached.add(Goal.WROTE_THROUGH_A_TEMPORARY_TABLE);
+    }
+
     /** Leaves a transaction open for ever. */
     void abandon() throws SQLException {
         Written unused = readAndWrite(random.nextInt(TOPICS));

@@ -11,6 +11,12 @@ import java.time.Duration;
  * @param busyTimeout how long a call waits for the write lock, or for the cluster
  * @param statementTimeout how long a statement may run on the writing connection, where it keeps other writers waiting
  * @param consistency how recent the state must be that a transaction without the write lock reads
+ * @param defersLock whether a transaction takes the write lock only at its first write
  */
 public record ConnectionOptions(
-        String url, DatabaseOptions sql, Duration busyTimeout, Duration statementTimeout, Consistency consistency) {}
+        String url,
+        DatabaseOptions sql,
+        Duration busyTimeout,
+        Duration statementTimeout,
+        Consistency consistency,
+        boolean defersLock) {}

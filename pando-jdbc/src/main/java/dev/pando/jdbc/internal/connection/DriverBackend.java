@@ -13,6 +13,7 @@ import dev.pando.sqlite.internal.transactional.engine.SqlClassifier;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -34,6 +35,7 @@ final class DriverBackend implements Backend {
     private final CallLimits limits;
     private final ConnectionPragmas pragmas;
     private final ResultFiles files;
+    private final TemporaryTables temporary;
     private final SqlTransaction.Context context;
     private final Runnable onClose;
 
@@ -64,7 +66,8 @@ final class DriverBackend implements Backend {
         this.limits = new CallLimits(database.environment, options.busyTimeout());
         OpenSnapshots snapshots = new OpenSnapshots(database, limits, this::shouldStopQuery);
         this.files = new ResultFiles(database.directory, limits);
-        this.context = new SqlTransaction.Context(database, options, limits, snapshots, files);
+        this.temporary = new TemporaryTables(database, limits, this::shouldStopQuery);
+        this.context = new SqlTransaction.Context(database, options, limits, snapshots, files, temporary);
         this.onClose = onClose;
         this.pragmas = new ConnectionPragmas(options, limits);
     }
@@ -98,7 +101,7 @@ final class DriverBackend implements Backend {
 
     /** Returns whether a read takes the write lock, if it is the first statement of its transaction. */
     private boolean locksForReads() {
-        return isInTransaction && !isReadOnly;
+        return isInTransaction && !isReadOnly && !options.defersLock();
     }
 
     /** Runs work in the open transaction, or else in one of its own. */
@@ -163,7 +166,7 @@ final class DriverBackend implements Backend {
         }
         requireNoHandler();
         SqlTransaction current = transaction != null ? transaction : newTransaction();
-        Compiled.Shape known = current.tryToDescribe(parsed.text());
+        Compiled.Shape known = current.tryToDescribe(parsed.text(), temporary.areNeededBy(parsed));
         return pool.takeStandIn(sql, parsed, known != null ? known : describeLatest(parsed));
     }
 
@@ -172,7 +175,8 @@ final class DriverBackend implements Backend {
      * pool does not roll back after a failed prepare, so that read starts no transaction.
      */
     private Compiled.Shape describeLatest(ParsedSql statement) throws SQLException {
-        Work<Compiled.Shape> read = current -> current.read(Step.describing(statement.text()), /* locks= */ false);
+        Work<Compiled.Shape> read =
+                reading(Step.describing(statement.text()), temporary.areNeededBy(statement), /* locks= */ false);
         if (isStarted()) {
             return run(read);
         }
@@ -182,9 +186,16 @@ final class DriverBackend implements Backend {
         return runAlone(read);
     }
 
+    private static <T> Work<T> reading(Step<T> step, boolean needsTemporary, boolean locks) {
+        return current -> needsTemporary ? current.readWithTemporary(step, locks) : current.read(step, locks);
+    }
+
     @Override
     public Opened open(Compiled statement, List<@Nullable Object> values, long maxRows) throws SQLException {
         String sql = OwnTables.hideIn(statement.parsed.text());
+        if (temporary.areNeededBy(statement.parsed)) { // a cursor would keep the private reader on its state
+            return new Opened(null, readWhole(Step.reading(sql, values, maxRows, files), /* needsTemporary= */ true));
+        }
         // A pool tests its idle connections with a query such as SELECT 1, and never ends that transaction.
         if (isInTransaction && !isStarted() && !TABLE_ACCESS.matcher(sql).find()) {
             return runAlone(alone -> alone.open(sql, values, maxRows, /* locks= */ false));
@@ -210,7 +221,11 @@ final class DriverBackend implements Backend {
             return own.get();
         }
         Step<Result> step = Step.reading(statement.parsed.text(), values, 0, files);
-        return runForRows(current -> current.read(step, locksForReads()), Result::rows)
+        return readWhole(step, temporary.areNeededBy(statement.parsed));
+    }
+
+    private @Nullable Rows readWhole(Step<Result> step, boolean needsTemporary) throws SQLException {
+        return runForRows(reading(step, needsTemporary, locksForReads()), Result::rows)
                 .rows();
     }
 
@@ -230,18 +245,18 @@ final class DriverBackend implements Backend {
     @Override
     public Rows describe(MetadataCall call) throws SQLException {
         Step<Rows> step = (pool, backend) -> backend.read(() -> pool.describe(call));
-        return OwnTables.hideInMetadata(run(current -> current.read(step, locksForReads())));
+        return OwnTables.hideInMetadata(run(reading(step, temporary.exist(), locksForReads())));
     }
 
     @Override
     public Result write(Compiled statement, List<@Nullable Object> values, Runnable rollBack) throws SQLException {
-        Step<Step.Written> step = Step.writing(statement.parsed.text(), values, files);
-        boolean mayGuess = !isInTransaction && migration == null;
+        AtomicLong rowIdAfterFailure = new AtomicLong(lastRowId);
+        Step<Step.Written> step = Step.writing(statement.parsed.text(), values, files, rowIdAfterFailure::set);
         Step.Written written;
         try {
-            written = runForRows(
-                    current -> mayGuess ? current.writeAlone(step) : current.write(step), Step.Written::rows);
+            written = runForRows(writing(statement.parsed, step), Step.Written::rows);
         } catch (SQLException e) {
+            lastRowId = rowIdAfterFailure.get();
             if (statement.parsed.isDml()) {
                 changedRows = 0;
             }
@@ -257,6 +272,14 @@ final class DriverBackend implements Backend {
         changedRows = written.changedRows();
         lastRowId = written.lastRowId();
         return written.result();
+    }
+
+    private <T> Work<T> writing(ParsedSql sql, Step<T> step) {
+        if (temporary.areNeededBy(sql)) {
+            return current -> current.writeWithTemporary(sql, step, locksForReads());
+        }
+        boolean mayGuess = !isInTransaction && migration == null;
+        return current -> mayGuess ? current.writeAlone(step) : current.write(step);
     }
 
     /** If the application ignores the loss of earlier writes, its commit must not store only the later ones. */
@@ -302,16 +325,19 @@ final class DriverBackend implements Backend {
     @Override
     public void pushSavepoint() {
         defer(Backend::pushSavepoint);
+        openTransaction().temporary.pushSavepoint();
     }
 
     @Override
     public void rollBackTo(int depth) {
         defer(backend -> backend.rollBackTo(depth));
+        openTransaction().temporary.rollBackTo(depth);
     }
 
     @Override
     public void release(int depth) {
         defer(backend -> backend.release(depth));
+        openTransaction().temporary.release(depth);
     }
 
     private void defer(Consumer<Backend> action) {
@@ -431,7 +457,7 @@ final class DriverBackend implements Backend {
 
     @Override
     public boolean isValid() {
-        return database.isValid();
+        return database.isValid() && !temporary.areLost();
     }
 
     @Override
@@ -452,6 +478,7 @@ final class DriverBackend implements Backend {
     @Override
     public void close() {
         files.close();
+        temporary.close();
         releaseMigrationLock();
         onClose.run();
     }

@@ -224,6 +224,21 @@ final class Errors {
                 cause);
     }
 
+    static SQLException immovable(String temporaryTable) {
+        return notAllowed(
+                "A transaction that writes to the database cannot use temporary tables while " + temporaryTable
+                        + " exists. Pando cannot copy one that has AUTOINCREMENT, belongs to a full-text or spatial"
+                        + " index, or has invalid text. Change that table, or use an ordinary one.",
+                /* cause= */ null);
+    }
+
+    static SQLException lostTemporaryTables() {
+        return new SQLNonTransientConnectionException(
+                "The connection has lost its temporary tables, because the member has stopped or has replaced its"
+                        + " database, or a transaction was idle for 5 minutes. Open a new connection.",
+                UNAVAILABLE);
+    }
+
     static boolean isOfResultFile(SQLException error) {
         return FILE_FAILED.equals(error.getSQLState());
     }

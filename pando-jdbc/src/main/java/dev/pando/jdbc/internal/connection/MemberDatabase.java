@@ -10,6 +10,7 @@ import dev.pando.internal.service.OutsideEditException;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.DriverStore;
 import dev.pando.jdbc.internal.store.PlainFiles;
+import dev.pando.jdbc.internal.store.PrivateReader;
 import dev.pando.jdbc.internal.store.Snapshot;
 import dev.pando.jdbc.internal.transaction.Deadlines;
 import dev.pando.jdbc.internal.transaction.Failure;
@@ -272,6 +273,20 @@ public final class MemberDatabase {
             }
             if (snapshot != null) {
                 return snapshot;
+            }
+        }
+    }
+
+    /** See {@link dev.pando.jdbc.internal.store.Snapshots#openPrivate}. */
+    PrivateReader openPrivateReader(BooleanSupplier shouldStop, CallLimits limits) throws SQLException {
+        while (true) {
+            DriverStore current = store(limits);
+            try {
+                return current.snapshots.openPrivate(shouldStop);
+            } catch (RuntimeException e) {
+                if (!current.writer.isClosed()) {
+                    awaitRebuild(e, limits);
+                }
             }
         }
     }

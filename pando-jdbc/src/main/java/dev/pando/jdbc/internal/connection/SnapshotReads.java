@@ -17,6 +17,8 @@ final class SnapshotReads {
     /** The state that the snapshot shows, kept after the snapshot is released; null before the first read. */
     private @Nullable Head seen;
 
+    private boolean hasUnrepeatable;
+
     @Nullable Snapshot snapshot() {
         return snapshot;
     }
@@ -30,6 +32,7 @@ final class SnapshotReads {
     void forget() {
         end();
         seen = null;
+        hasUnrepeatable = false;
         reads.clear();
     }
 
@@ -42,6 +45,11 @@ final class SnapshotReads {
         reads.add(read.forComparison(), read);
     }
 
+    /** Notes a statement on the same state that cannot run again, so that {@link #holdAt} accepts only that state. */
+    void addUnrepeatable() {
+        hasUnrepeatable = true;
+    }
+
     /**
      * Returns whether all reads have the same results on a state.
      *
@@ -51,7 +59,7 @@ final class SnapshotReads {
         if (seen == null || seen.equals(head)) {
             return true;
         }
-        if (snapshot == null || !reads.isComplete()) {
+        if (snapshot == null || hasUnrepeatable || !reads.isComplete()) {
             return false;
         }
         for (Step<?> read : reads.entries()) {

@@ -12,6 +12,7 @@ import dev.pando.jdbc.internal.transaction.TrackedTransaction.Freshness;
 import dev.pando.jdbc.internal.transaction.TrackedTransaction.Need;
 import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.jdbc.Compiled;
+import dev.pando.sqlite.internal.jdbc.ParsedSql;
 import dev.pando.sqlite.internal.transactional.Recording;
 import java.sql.SQLException;
 import java.util.List;
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 final class SqlTransaction implements Draft.Owner {
     /** A commit is tried this often however short {@code busy_timeout} is, which is meant to limit waits. */
     private static final int MIN_ATTEMPTS = 3;
+
+    final TemporaryWork temporary;
 
     private final Context context;
     private final TransactionRunner runner;
@@ -52,7 +55,8 @@ final class SqlTransaction implements Draft.Owner {
             ConnectionOptions options,
             CallLimits limits,
             OpenSnapshots snapshots,
-            ResultFiles files) {}
+            ResultFiles files,
+            TemporaryTables temporary) {}
 
     /** @param migration null unless the connection keeps the lock between its transactions */
     SqlTransaction(Context context, Recording.State start, @Nullable MigrationLock migration) {
@@ -60,6 +64,7 @@ final class SqlTransaction implements Draft.Owner {
         this.runner = context.database.transactions;
         this.limits = context.limits;
         this.start = start;
+        this.temporary = new TemporaryWork(context.temporary, start);
         this.migration = migration;
         this.life = new TrackedTransaction(migration);
     }
@@ -70,7 +75,7 @@ final class SqlTransaction implements Draft.Owner {
     }
 
     boolean hasOnlyRead() {
-        return life.access() != Access.WRITTEN && failure == null;
+        return life.access() != Access.WRITTEN && !temporary.hasWritten() && failure == null;
     }
 
     boolean hasSucceededInWriting() {
@@ -92,6 +97,7 @@ final class SqlTransaction implements Draft.Owner {
     @Override
     public void touch() {
         runner.touch(life);
+        context.temporary.touch();
     }
 
     @Override
@@ -148,14 +154,22 @@ final class SqlTransaction implements Draft.Owner {
     // Reading
 
     /** Returns the shape of a statement, without a barrier. Returns null if that fails. */
-    Compiled.@Nullable Shape tryToDescribe(String sql) throws SQLException {
+    Compiled.@Nullable Shape tryToDescribe(String sql, boolean needsTemporary) throws SQLException {
         Step<Compiled.Shape> step = Step.describing(sql);
         if (failure != null) {
             return null;
         }
         if (life.access() == Access.WRITTEN) {
+            if (needsTemporary) {
+                lendTemporary();
+            }
             lock(); // without it, the draft could displace the preparation of another member's commit
             return failOnError(() -> draft().peek(step)).value();
+        }
+        if (needsTemporary) {
+            return temporary
+                    .read((pool, backend) -> StepResult.of(step, pool, backend))
+                    .value();
         }
         Snapshot own = reads.snapshot();
         return own != null
@@ -205,7 +219,7 @@ final class SqlTransaction implements Draft.Owner {
         Snapshot snapshot = reads.snapshot();
         if (snapshot == null) {
             context.database.barrier(context.options.consistency(), limits);
-            snapshot = context.snapshots.take(start);
+            snapshot = context.temporary.exist() ? takeWithTemporary() : context.snapshots.take(start);
             reads.begin(snapshot);
             life.note(Access.SNAPSHOT);
         }
@@ -307,6 +321,88 @@ final class SqlTransaction implements Draft.Owner {
         return true;
     }
 
+    // Temporary tables
+
+    /** Like {@link #read}, for a step that needs the connection's temporary tables. */
+    <T> T readWithTemporary(Step<T> step, boolean locks) throws SQLException {
+        if (life.access() == Access.WRITTEN) {
+            lendTemporary();
+            return read(step, locks);
+        }
+        pinTemporary(locks);
+        return temporary.read(step);
+    }
+
+    /** Like {@link #write}, for a statement that needs the connection's temporary tables. */
+    <T> T writeWithTemporary(ParsedSql sql, Step<T> step, boolean locks) throws SQLException {
+        requireUsable();
+        if (life.access() == Access.WRITTEN || !temporary.confines(sql.text())) {
+            lendTemporary();
+            return write(step);
+        }
+        pinTemporary(locks);
+        T result = temporary.write(step, sql.isDml());
+        successfulWrites++;
+        return result;
+    }
+
+    private void lendTemporary() throws SQLException {
+        if (!temporary.isLent()) {
+            lock();
+            Step<Boolean> loan = temporary.lend();
+            boolean unused = failOnError(() -> write(loan));
+        }
+    }
+
+    /** Makes the private reader see the state that the transaction's other reads see. */
+    private void pinTemporary(boolean locks) throws SQLException {
+        requireUsable();
+        if (needsLock(locks)) {
+            lock();
+        } else {
+            Snapshot unused = snapshot();
+        }
+        if (!temporary.isPinned()) {
+            boolean unused = failOnError(this::moveToLatestState);
+        }
+        reads.addUnrepeatable();
+    }
+
+    /** SQLite cannot pin an older state on a further connection, so the earlier reads must hold on the latest. */
+    private boolean moveToLatestState() throws SQLException {
+        if (life.isMigration()) {
+            reads.forget();
+        }
+        if (life.access() == Access.LOCKED) {
+            awaitDecision(runner.chainOn(context.database.store(limits)));
+        }
+        Snapshot latest = takeWithTemporary();
+        Chain drafted = draft == null ? null : draft.base();
+        boolean holds = (drafted == null || drafted.tip().equals(latest.head))
+                && reads.holdAt(latest.head, read -> StepResult.of(read, latest.pool(), latest));
+        if (!holds) {
+            latest.removeUser();
+            throw Errors.outdatedReads();
+        }
+        reads.end();
+        reads.begin(latest);
+        return true;
+    }
+
+    /** Takes a snapshot, and pins the private reader on the same state. */
+    private Snapshot takeWithTemporary() throws SQLException {
+        while (true) {
+            Head pinned = temporary.pin();
+            Snapshot snapshot = context.snapshots.take(start);
+            if (snapshot.head.equals(pinned)) {
+                return snapshot;
+            }
+            snapshot.removeUser();
+            temporary.unpinIfUnchanged();
+            limits.requireNotStopped();
+        }
+    }
+
     // Writing
 
     <T> T write(Step<T> step) throws SQLException {
@@ -314,6 +410,9 @@ final class SqlTransaction implements Draft.Owner {
             lock();
             if (life.isMigration() && life.access() != Access.WRITTEN) {
                 reads.forget();
+            }
+            if (temporary.hasWritten() && life.access() != Access.WRITTEN) {
+                draft().defer(temporary.counters());
             }
             life.note(Access.WRITTEN);
             StepResult<T> outcome = failOnError(() -> draft().run(step));
@@ -416,12 +515,27 @@ final class SqlTransaction implements Draft.Owner {
         }
         if (life.access() == Access.WRITTEN) {
             commitWrites();
+            commitTemporaryAfterWrites();
         } else {
             commitReads();
+            temporary.commit();
+        }
+    }
+
+    /** The writes are committed, so a failure must not fail the call. It closes the connection instead. */
+    private void commitTemporaryAfterWrites() {
+        try {
+            temporary.commit();
+        } catch (SQLException e) {
+            limits.closeFor(e);
         }
     }
 
     private void commitWrites() throws SQLException {
+        temporary.unpinIfUnchanged();
+        if (temporary.isLent()) {
+            boolean unused = write(temporary.takeBack());
+        }
         long startNanos = context.database.environment.nowNanos();
         for (int attempt = 1; ; attempt++) {
             requireTimeFor(attempt, startNanos);
@@ -526,6 +640,7 @@ final class SqlTransaction implements Draft.Owner {
         try {
             releaseData();
         } finally {
+            temporary.close();
             runner.abort(life);
         }
     }

@@ -8,6 +8,7 @@ import dev.pando.sqlite.internal.jdbc.StatementPool;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** One call of a transaction, which can run on a snapshot or a draft, and again on a later state. */
@@ -92,13 +93,16 @@ interface Step<T> {
         }
     }
 
-    static Step<Written> writing(String sql, List<@Nullable Object> values, Overflow.Spill spill) {
+    /** @param onFailure receives the last row id after a run that has failed, because SQLite does not undo that */
+    static Step<Written> writing(
+            String sql, List<@Nullable Object> values, Overflow.Spill spill, LongConsumer onFailure) {
         OfStatement.Work<Written> work = (statement, backend) -> {
             AtomicBoolean demandsRollback = new AtomicBoolean();
             try {
                 Backend.Result result = backend.write(statement, values, () -> demandsRollback.set(true));
                 return new Written(result, backend.changedRows(), backend.lastRowId());
             } catch (SQLException e) {
+                onFailure.accept(backend.lastRowId());
                 throw demandsRollback.get() ? new RollbackDemand(e) : e;
             }
         };

@@ -87,7 +87,8 @@ public record DriverUrl(Path directory, Map<String, String> member, ConnectionOp
                 options.containsKey(STATEMENT_TIMEOUT)
                         ? MemberOptions.durationOf(STATEMENT_TIMEOUT, options.get(STATEMENT_TIMEOUT))
                         : ChronoUnit.FOREVER.getDuration(),
-                consistencyOf(options.getOrDefault(CONSISTENCY, "linearizable")));
+                consistencyOf(options.getOrDefault(CONSISTENCY, "linearizable")),
+                "DEFERRED".equalsIgnoreCase(options.get("transaction_mode")));
     }
 
     /** Any option that is not the driver's own must be a property of sqlite-jdbc. */

@@ -95,6 +95,11 @@ final class SnapshotReader {
         pinned = Head.decode(head.isEmpty() ? null : head.get(0));
     }
 
+    /** Notes that the caller has ended the transaction. */
+    void forgetPin() {
+        pinned = null;
+    }
+
     /** Ends any transaction. Returns false if that has failed. */
     boolean unpin() {
         if (pinned == null) {

@@ -31,6 +31,7 @@ public final class Snapshots {
     private final AtomicLong changes = new AtomicLong();
 
     private final Set<Snapshot> open = ConcurrentHashMap.newKeySet();
+    private final Set<PrivateReader> privateReaders = ConcurrentHashMap.newKeySet();
     private volatile long schemaReloads;
     private volatile boolean isClosed;
 
@@ -62,6 +63,21 @@ public final class Snapshots {
             }
         }
         return null;
+    }
+
+    /**
+     * Opens a connection for one application connection alone.
+     *
+     * @param shouldStop called often while a statement runs
+     */
+    public PrivateReader openPrivate(BooleanSupplier shouldStop) {
+        PrivateReader opened = new PrivateReader(this, new SnapshotReader(opener.get(), schemaReloads), shouldStop);
+        privateReaders.add(opened);
+        return opened;
+    }
+
+    void forget(PrivateReader closed) {
+        privateReaders.remove(closed);
     }
 
     /** Passes over the connections whose statistics may be outdated. */
@@ -136,11 +152,17 @@ public final class Snapshots {
                 snapshot.end("it was not used for " + IDLE_TIMEOUT.toMinutes() + " minutes");
             }
         }
+        for (PrivateReader reader : privateReaders) {
+            if (reader.idleNanos(nowNanos) > IDLE_TIMEOUT.toNanos()) {
+                reader.close();
+            }
+        }
     }
 
     void close() {
         isClosed = true;
         open.forEach(snapshot -> snapshot.end("the member has stopped, or has replaced its database"));
+        privateReaders.forEach(PrivateReader::close);
     }
 
     boolean isClosed() {

@@ -91,6 +91,9 @@ public interface Backend {
         return 0;
     }
 
+    /** Sets what {@link #lastRowId} and {@link #changedRows} return, and what SQL sees of both. */
+    default void setCounters(long lastRowId, long changedRows) {}
+
     default void set(Setting setting, boolean isOn) {}
 
     /** Handles a {@code PRAGMA foreign_keys} outside a transaction. */

@@ -106,6 +106,9 @@ public final class SqlText {
     /** A trigger ends only with {@code ; END}. */
     private static boolean isInTriggerBody(List<String> tokens) {
         int size = tokens.size();
+        if (size > 1 && tokens.get(0).equals("EXPLAIN")) {
+            return isInTriggerBody(tokens.subList(1, size));
+        }
         if (size < 3 || !tokens.get(0).equals("CREATE")) {
             return false;
         }

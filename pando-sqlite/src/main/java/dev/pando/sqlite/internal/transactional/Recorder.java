@@ -335,6 +335,11 @@ final class Recorder extends QueryBackend {
      */
     void continueLazilyFrom(int settings, long lastRowId, long lastChangedRows) {
         engine.useSettings(settings);
+        setCounters(lastRowId, lastChangedRows);
+    }
+
+    @Override
+    public void setCounters(long lastRowId, long lastChangedRows) {
         postponedRowId = lastRowId;
         changedRows = lastChangedRows;
     }
