@@ -180,22 +180,6 @@ final class WrongStartTest {
     }
 
     @Test
-    void anUnfinishedWriteInTheFileIsNamed() throws IOException, SQLException {
-        Path old = fileWithNote("old.db", "a");
-        Path killed = dir.resolve("killed.db");
-        try (Connection writer = DriverManager.getConnection("jdbc:sqlite:" + old)) {
-            rows(writer, "PRAGMA cache_size = 1", "BEGIN", "INSERT INTO notes VALUES (zeroblob(1000000))");
-            Files.copy(old, killed);
-            Files.copy(dir.resolve("old.db-journal"), dir.resolve("killed.db-journal"));
-        }
-
-        assertThatThrownBy(() -> run(url("data", "import=" + killed))).hasMessageContaining("killed.db-journal");
-
-        run("jdbc:sqlite:" + killed, READ);
-        assertThat(run(url("data", "import=" + killed), READ)).isEqualTo("a");
-    }
-
-    @Test
     void aTrialDirectoryDoesNotServeBesideTheClusterThatItIsToJoin() throws SQLException {
         String listen = "listen=" + ports.address();
         runAndStop("portless", "", "CREATE TABLE notes (text)");

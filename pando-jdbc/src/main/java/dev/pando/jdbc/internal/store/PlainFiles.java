@@ -33,21 +33,20 @@ public final class PlainFiles {
 
     private PlainFiles() {}
 
-    /** Copies a file's committed state, including that in its write-ahead log, to where a store opens it. */
-    public static void copyForImport(Path source, Path directory) throws SQLException {
-        SQLiteConfig readOnly = new SQLiteConfig();
-        readOnly.setReadOnly(true);
-        try (SQLiteConnection original = open(source, readOnly.toProperties())) {
-            copy(original, directory.resolve(DatabaseFiles.DATA));
-        } catch (SQLException e) {
-            Path journal = Path.of(source + "-journal");
-            if (e.getErrorCode() == Codes.SQLITE_READONLY && Files.exists(journal)) {
-                throw new SQLException(
-                        journal + " holds an unfinished write, which the import must not undo. Run"
-                                + " any query on the file with sqlite3 or the old application, and retry.",
-                        e);
+    /**
+     * Copies a file's committed state to where a store opens it. The file may have a hot journal or a write-ahead log,
+     * and all of them stay unchanged.
+     */
+    public static void copyForImport(Path source, Path directory) throws IOException, SQLException {
+        Path scratch = Files.createDirectory(directory.resolve("recovery"));
+        try {
+            Path file = scratch.resolve(DatabaseFiles.DATA);
+            RecoverableCopy.write(source, file);
+            try (SQLiteConnection recovered = open(file, new Properties())) {
+                copy(recovered, directory.resolve(DatabaseFiles.DATA));
             }
-            throw e;
+        } finally {
+            deleteQuietly(scratch);
         }
     }
 
