@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Presents buffered {@link Rows} as a result set of sqlite-jdbc (the driver). The current row is bound to the
  * <i>echo</i>, a {@code SELECT ?, ?, ...}, so that the driver's own code converts and describes the values. This class
- * adds what a parameter cannot carry: the columns' declarations, and a text's stored bytes. Not thread-safe.
+ * adds what a parameter cannot carry: a text's stored bytes. Not thread-safe.
  */
 @SuppressWarnings("unchecked") // the driver implements getObject(int, Map) with a raw type
-final class BufferedResult extends DescribedColumns implements Cursor {
+final class BufferedResult extends DeclaredColumns implements Cursor {
     private final StatementPool pool;
     private final Compiled echo;
     private final Rows rows;
@@ -29,7 +29,7 @@ final class BufferedResult extends DescribedColumns implements Cursor {
 
     BufferedResult(Rows rows, StatementPool pool) throws SQLException {
         Compiled echo = pool.take(echoOf(rows));
-        super(echo, rows.columns().size());
+        super(echo, rows.columns());
         this.rows = rows;
         this.pool = pool;
         this.echo = echo;
@@ -134,67 +134,4 @@ final class BufferedResult extends DescribedColumns implements Cursor {
         throw new SQLException("no such column: '" + name + "'");
     }
 
-    private Rows.Column columnAt(int column) throws SQLException {
-        return rows.columns().get(checkCol(column));
-    }
-
-    @Override
-    public String getTableName(int column) throws SQLException {
-        return columnAt(column).table();
-    }
-
-    /** Older drivers, such as 3.49, return the name of the column's table, and null for the echo. */
-    @Override
-    public @Nullable String getCatalogName(int column) throws SQLException {
-        String ofEcho = super.getCatalogName(column);
-        boolean namesTable = ofEcho == null && !getTableName(column).isEmpty();
-        return namesTable ? getTableName(column) : ofEcho;
-    }
-
-    @Override
-    public int isNullable(int column) throws SQLException {
-        return columnAt(column).nullability();
-    }
-
-    @Override
-    public boolean isAutoIncrement(int column) throws SQLException {
-        return columnAt(column).isAutoIncrement();
-    }
-
-    /** The driver derives a column's type and sign from this name and from the current value. */
-    @Override
-    public String getColumnTypeName(int column) throws SQLException {
-        String declared = columnAt(column).declaredType();
-        if (declared == null) {
-            return super.getColumnTypeName(column);
-        }
-        int end = declared.indexOf('(');
-        return (end < 0 ? declared : declared.substring(0, end)).toUpperCase(Locale.ENGLISH);
-    }
-
-    @Override
-    public int getPrecision(int column) throws SQLException {
-        String[] sizes = declaredSizes(column);
-        return sizes == null ? super.getPrecision(column) : Integer.parseInt(sizes[0].trim());
-    }
-
-    @Override
-    public int getScale(int column) throws SQLException {
-        String[] sizes = declaredSizes(column);
-        if (sizes == null) {
-            return super.getScale(column);
-        }
-        return sizes.length == 2 ? Integer.parseInt(sizes[1].trim()) : 0;
-    }
-
-    /** Returns the arguments of a declared type such as {@code DECIMAL(10, 2)}, or null if there are none. */
-    private String @Nullable [] declaredSizes(int column) throws SQLException {
-        String declared = columnAt(column).declaredType();
-        if (declared == null) {
-            return null;
-        }
-        int start = declared.indexOf('(');
-        int end = declared.indexOf(')', start);
-        return start < 0 || end < 0 ? null : declared.substring(start + 1, end).split(",", -1);
-    }
 }

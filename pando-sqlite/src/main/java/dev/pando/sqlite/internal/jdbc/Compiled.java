@@ -1,5 +1,6 @@
 package dev.pando.sqlite.internal.jdbc;
 
+import dev.pando.sqlite.internal.sql.SqlText;
 import dev.pando.internal.limit.CallMemory;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
@@ -50,11 +51,11 @@ public final class Compiled extends JDBC4PreparedStatement {
     }
 
     /** The parameters and columns of a statement. */
-    public record Shape(int parameters, List<String> columns) {}
+    public record Shape(int parameters, List<Rows.Column> columns) {}
 
     public Shape shape() throws SQLException {
         if (shape == null) {
-            shape = new Shape(paramCount, hasColumns() ? List.of(pointer.safeRun(DB::column_names)) : List.of());
+            shape = new Shape(paramCount, hasColumns() ? Rows.columnsOf(describeOwnColumns()) : List.of());
         }
         return shape;
     }
@@ -63,7 +64,7 @@ public final class Compiled extends JDBC4PreparedStatement {
     static Compiled standIn(SQLiteConnection connection, String key, ParsedSql parsed, Shape shape)
             throws SQLException {
         StringJoiner columns = new StringJoiner(", ", "SELECT ", "").setEmptyValue("DELETE FROM stand_in");
-        shape.columns.forEach(name -> columns.add("NULL AS \"" + name.replace("\"", "\"\"") + "\""));
+        shape.columns.forEach(column -> columns.add("NULL AS " + SqlText.quote(column.name())));
         String text = columns + (shape.parameters == 0 ? "" : " WHERE ?" + shape.parameters);
         Compiled statement = new Compiled(connection, key, parsed, text);
         statement.imitated = shape;
@@ -170,6 +171,10 @@ public final class Compiled extends JDBC4PreparedStatement {
     /** The driver forgets the columns when a result is closed. */
     @Override
     public ResultSetMetaData getMetaData() throws SQLException {
+        return imitated == null ? describeOwnColumns() : new DeclaredColumns(this, imitated.columns);
+    }
+
+    private DescribedColumns describeOwnColumns() throws SQLException {
         return new DescribedColumns(this, pointer.safeRunInt(DB::column_count));
     }
 
