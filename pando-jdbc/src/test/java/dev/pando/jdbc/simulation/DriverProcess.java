@@ -1,5 +1,6 @@
 package dev.pando.jdbc.simulation;
 
+import dev.pando.jdbc.internal.connection.OpenMode;
 import dev.pando.Consistency;
 import dev.pando.RaftOptions;
 import dev.pando.core.configuration.ProtocolLevel;
@@ -77,7 +78,7 @@ final class DriverProcess {
 
     Connection connect(Duration busyTimeout, Consistency consistency) throws SQLException {
         Connection connection = database.connect(
-                new ConnectionOptions("jdbc:pando:", OPTIONS, busyTimeout, Duration.ofSeconds(30), consistency));
+                new ConnectionOptions("jdbc:pando:", OPTIONS, busyTimeout, Duration.ofSeconds(30), consistency, OpenMode.CREATE));
         opened.add(connection);
         return connection;
     }

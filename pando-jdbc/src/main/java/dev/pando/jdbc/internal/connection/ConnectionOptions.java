@@ -13,4 +13,4 @@ import java.time.Duration;
  * @param consistency how recent the state must be that a transaction without the write lock reads
  */
 public record ConnectionOptions(
-        String url, DatabaseOptions sql, Duration busyTimeout, Duration statementTimeout, Consistency consistency) {}
+        String url, DatabaseOptions sql, Duration busyTimeout, Duration statementTimeout, Consistency consistency, OpenMode mode) {}

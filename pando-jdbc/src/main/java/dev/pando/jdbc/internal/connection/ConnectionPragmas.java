@@ -19,6 +19,7 @@ final class ConnectionPragmas {
     private final CallLimits limits;
 
     private boolean hasForeignKeys;
+    private boolean isQueryOnly;
 
     /** The bits of each {@link Setting} that is on. */
     private int settings;
@@ -27,11 +28,20 @@ final class ConnectionPragmas {
         this.limits = limits;
         this.hasForeignKeys = options.sql().enforcesForeignKeys();
         this.settings = options.sql().settings();
+        this.isQueryOnly = options.mode() == OpenMode.QUERY_ONLY;
     }
 
     /** Returns the state in which the connection's next transaction starts. */
     Recording.State stateWith(long lastRowId, long changedRows) {
         return new Recording.State(hasForeignKeys, settings, lastRowId, changedRows);
+    }
+
+    boolean isQueryOnly() {
+        return isQueryOnly;
+    }
+
+    void setQueryOnly(boolean isOn) {
+        isQueryOnly = isOn;
     }
 
     void setForeignKeys(boolean isOn) {

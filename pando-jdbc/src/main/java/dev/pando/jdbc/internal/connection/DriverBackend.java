@@ -1,5 +1,7 @@
 package dev.pando.jdbc.internal.connection;
 
+import org.sqlite.core.DB;
+import org.sqlite.core.Codes;
 import dev.pando.Consistency;
 import dev.pando.jdbc.internal.transaction.MigrationLock;
 import dev.pando.sqlite.internal.changes.Setting;
@@ -98,7 +100,7 @@ final class DriverBackend implements Backend {
 
     /** Returns whether a read takes the write lock, if it is the first statement of its transaction. */
     private boolean locksForReads() {
-        return isInTransaction && !isReadOnly;
+        return isInTransaction && !isReadOnly() && !pragmas.isQueryOnly();
     }
 
     /** Runs work in the open transaction, or else in one of its own. */
@@ -221,6 +223,12 @@ final class DriverBackend implements Backend {
 
     @Override
     public void lockForWriting() throws SQLException {
+        if (pragmas.isQueryOnly()) {
+            throw DB.newSQLException(Codes.SQLITE_READONLY, "attempt to write a readonly database");
+        }
+        if (isOpenedReadOnly()) {
+            return; // as on SQLite
+        }
         run(current -> {
             current.lock();
             return true;
@@ -377,7 +385,31 @@ final class DriverBackend implements Backend {
 
     @Override
     public boolean isReadOnly() {
-        return isReadOnly;
+        return isReadOnly || isOpenedReadOnly();
+    }
+
+    @Override
+    public boolean isOpenedReadOnly() {
+        return options.mode() == OpenMode.READ_ONLY;
+    }
+
+    @Override
+    public boolean startsQueryOnly() {
+        return options.mode() == OpenMode.QUERY_ONLY;
+    }
+
+    @Override
+    public void noteQueryOnly(boolean isOn) {
+        pragmas.setQueryOnly(isOn);
+    }
+
+    @Override
+    public boolean needsWriteAccess(Compiled statement) throws SQLException {
+        ParsedSql parsed = statement.parsed;
+        if (!parsed.hasVerb("CREATE") && !parsed.hasVerb("DROP")) {
+            return true;
+        }
+        return run(current -> current.read(new WriteProbe(parsed.text()), /* locks= */ false));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.pando.jdbc.internal.member;
 
+import java.util.stream.Stream;
+import dev.pando.jdbc.internal.connection.OpenMode;
 import dev.pando.Consistency;
 import dev.pando.jdbc.internal.connection.ConnectionOptions;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
@@ -55,6 +57,12 @@ public record DriverUrl(Path directory, Map<String, String> member, ConnectionOp
                 && database().dates().equals(other.database().dates());
     }
 
+    /** Returns whether a connection may start a member without data. Some options name data that exists elsewhere. */
+    boolean mayStartWithoutData() {
+        return connection.mode() == OpenMode.CREATE
+                || Stream.of("peers", "join", "import", "restore").anyMatch(member::containsKey);
+    }
+
     /** @throws IllegalArgumentException naming an option that is unknown or invalid */
     public static DriverUrl parse(String url, Properties given) {
         String rest = withoutPrefix(url);
@@ -80,6 +88,7 @@ public record DriverUrl(Path directory, Map<String, String> member, ConnectionOp
     }
 
     private static ConnectionOptions connectionOptionsOf(String url, Map<String, String> options) {
+        OpenMode mode = OpenMode.takeFrom(options);
         return new ConnectionOptions(
                 url,
                 sqliteOptionsOf(options),
@@ -87,7 +96,8 @@ public record DriverUrl(Path directory, Map<String, String> member, ConnectionOp
                 options.containsKey(STATEMENT_TIMEOUT)
                         ? MemberOptions.durationOf(STATEMENT_TIMEOUT, options.get(STATEMENT_TIMEOUT))
                         : ChronoUnit.FOREVER.getDuration(),
-                consistencyOf(options.getOrDefault(CONSISTENCY, "linearizable")));
+                consistencyOf(options.getOrDefault(CONSISTENCY, "linearizable")),
+                mode);
     }
 
     /** Any option that is not the driver's own must be a property of sqlite-jdbc. */

@@ -1,5 +1,7 @@
 package dev.pando.jdbc.internal.member;
 
+import org.sqlite.core.DB;
+import org.sqlite.core.Codes;
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
@@ -105,11 +107,21 @@ public final class EmbeddedMember {
     public Connection connect(DriverUrl url) throws InterruptedException, SQLException {
         mutex.lockInterruptibly();
         try {
+            requireDatabase(url);
             Connection connection = open(url).connect(url.connection());
             connects.incrementAndGet();
             return connection;
         } finally {
             mutex.unlock();
+        }
+    }
+
+    private void requireDatabase(DriverUrl url) throws SQLException {
+        if (running == null && !url.mayStartWithoutData() && !MemberOptions.holdsMember(url.directory())) {
+            throw DB.newSQLException(
+                    Codes.SQLITE_CANTOPEN,
+                    url.directory() + " has no database, and this connection's open_mode, mode or query_only does not"
+                            + " create one. Check the directory, or first connect without that property");
         }
     }
 

@@ -150,6 +150,24 @@ public interface Backend {
     /** Called after {@link #transactionBegun}, for {@code BEGIN IMMEDIATE} and {@code BEGIN EXCLUSIVE}. */
     default void lockForWriting() throws SQLException {}
 
+    /** Returns whether the connection was opened read-only, which no call can change. */
+    default boolean isOpenedReadOnly() {
+        return false;
+    }
+
+    /** Returns the value of {@code PRAGMA query_only} with which a connection starts. */
+    default boolean startsQueryOnly() {
+        return false;
+    }
+
+    /** Called after an assignment of {@code PRAGMA query_only}. */
+    default void noteQueryOnly(boolean isOn) {}
+
+    /** Returns false only if SQLite would allow a write on a read-only connection, because it has nothing to do. */
+    default boolean needsWriteAccess(Compiled statement) throws SQLException {
+        return true;
+    }
+
     default void hintReadOnly(boolean isReadOnly) {}
 
     default void setClientInfo(String name, @Nullable String value) {}

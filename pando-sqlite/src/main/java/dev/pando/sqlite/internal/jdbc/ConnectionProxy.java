@@ -46,6 +46,7 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
         super(connections, Connection.class);
         this.transaction = new LogicalTransaction(connections.backend, connections.frames);
         this.survivesClose = survivesClose;
+        this.isQueryOnly = connections.backend.startsQueryOnly();
     }
 
     @Override
@@ -146,12 +147,24 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
             return Rows.ofInteger("query_only", isQueryOnly ? 1 : 0);
         }
         isQueryOnly = Boolean.parseBoolean(argument);
+        connections.backend.noteQueryOnly(isQueryOnly);
         return null;
     }
 
+    boolean rejectsWrites() {
+        return isQueryOnly || isReadOnly || connections.backend.isOpenedReadOnly();
+    }
+
+    private String whyReadOnly() {
+        if (connections.backend.isOpenedReadOnly()) {
+            return "the connection was opened read-only";
+        }
+        return isQueryOnly ? "PRAGMA query_only is on" : "setReadOnly(true) with jdbc.explicit_readonly";
+    }
+
     void requireWritable() throws SQLException {
-        if (isQueryOnly || isReadOnly) {
-            String cause = isQueryOnly ? "PRAGMA query_only is on" : "setReadOnly(true) with jdbc.explicit_readonly";
+        if (rejectsWrites()) {
+            String cause = whyReadOnly();
             throw new SQLException(
                     "attempt to write a readonly database (" + cause + ")", "25006", Codes.SQLITE_READONLY);
         }

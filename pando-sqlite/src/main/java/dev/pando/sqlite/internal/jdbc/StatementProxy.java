@@ -138,6 +138,9 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
         String argument = statement.parsed.argument();
         switch (statement.parsed.kind()) {
             case INSERT, UPDATE_OR_DELETE, ANALYZE, DEFINITION -> {
+                if (connection.rejectsWrites() && !backend.needsWriteAccess(statement)) {
+                    return new Backend.Result(null, 0);
+                }
                 connection.requireWritable();
                 transaction.beforeWrite();
                 return backend.write(statement, values, connection::rollBackForStatement);
@@ -162,8 +165,10 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
                 }
             }
             case OPTIMIZE -> {
-                transaction.beforeWrite();
-                backend.optimize(Integer.decode(argument));
+                if (!connection.rejectsWrites()) {
+                    transaction.beforeWrite();
+                    backend.optimize(Integer.decode(argument));
+                }
             }
             case IGNORED -> {}
         }
