@@ -1,5 +1,6 @@
 package dev.pando.jdbc.internal.connection;
 
+import java.util.Objects;
 import org.sqlite.core.DB;
 import org.sqlite.core.Codes;
 import dev.pando.Consistency;
@@ -147,7 +148,7 @@ final class DriverBackend implements Backend {
 
     @Override
     public List<String> split(String script) {
-        return SqlClassifier.split(script);
+        return CopyStatements.split(script);
     }
 
     /** Only the connection's own database is read through this method. */
@@ -160,13 +161,15 @@ final class DriverBackend implements Backend {
     public Compiled compile(StatementPool pool, String sql) throws SQLException {
         ParsedSql parsed = pool.parse(sql);
         boolean isQuery = parsed.kind() == ParsedSql.Kind.SELECT || parsed.kind() == ParsedSql.Kind.REPORT;
-        if (!isQuery && !parsed.isWrite()) {
+        boolean isCopy = parsed.kind() == ParsedSql.Kind.COPY;
+        if (!isQuery && !isCopy && !parsed.isWrite()) {
             return pool.take(sql);
         }
         requireNoHandler();
         SqlTransaction current = transaction != null ? transaction : newTransaction();
         Compiled.Shape known = current.tryToDescribe(parsed.text());
-        return pool.takeStandIn(sql, parsed, known != null ? known : describeLatest(parsed));
+        Compiled.Shape shape = known != null ? known : describeLatest(parsed);
+        return pool.takeStandIn(sql, parsed, isCopy ? new Compiled.Shape(shape.parameters(), List.of()) : shape);
     }
 
     /**
@@ -214,6 +217,24 @@ final class DriverBackend implements Backend {
         Step<Result> step = Step.reading(statement.parsed.text(), values, 0, files);
         return runForRows(current -> current.read(step, locksForReads()), Result::rows)
                 .rows();
+    }
+
+    @Override
+    public void copy(Compiled statement, List<@Nullable Object> values) throws SQLException {
+        boolean isVacuum = statement.parsed.argument().equals(CopyStatements.VACUUM);
+        if (isVacuum && isInTransaction) {
+            throw DB.newSQLException(Codes.SQLITE_ERROR, "cannot VACUUM from within a transaction");
+        }
+        if (transaction != null && !transaction.hasOnlyRead()) {
+            throw DB.newSQLException(Codes.SQLITE_BUSY, "Commit or roll back this connection's writes before a backup");
+        }
+        Step<Result> naming = Step.reading(statement.parsed.text(), values, 0, files);
+        Result name = runAlone(alone -> alone.read(naming, /* locks= */ false));
+        CopyTarget.write(
+                Objects.requireNonNull(name.rows()).values().getFirst().getFirst(),
+                isVacuum ? CopyTarget.IfExists.FAIL : CopyTarget.IfExists.REPLACE,
+                database.directory,
+                file -> database.export(file, limits));
     }
 
     @Override

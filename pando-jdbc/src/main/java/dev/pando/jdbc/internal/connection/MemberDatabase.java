@@ -278,12 +278,16 @@ public final class MemberDatabase {
 
     /** Writes the latest state to a new, plain SQLite file. */
     public void export(Path file, Duration busyTimeout) throws SQLException {
-        CallLimits limits = new CallLimits(environment, busyTimeout);
+        export(file, new CallLimits(environment, busyTimeout));
+    }
+
+    void export(Path file, CallLimits limits) throws SQLException {
         barrier(Consistency.LINEARIZABLE, limits);
         while (true) {
             Snapshot snapshot = takeSnapshot(new Recording.State(false, 0, 0, 0), () -> false, limits);
             try {
                 PlainFiles.export(snapshot, file);
+                limits.requireNotStopped();
                 return;
             } catch (IOException e) {
                 throw new SQLException("Could not export to " + file + ". " + e, "58030", e);
@@ -311,7 +315,7 @@ public final class MemberDatabase {
         try (Statement statement = own.createStatement()) {
             statement.execute("CREATE TABLE stand_in (unused)");
         }
-        StatementPool pool = new StatementPool(own, SqlClassifier::classify, MAX_IDLE_SQL_CHARS);
+        StatementPool pool = new StatementPool(own, CopyStatements::classify, MAX_IDLE_SQL_CHARS);
         synchronized (this) {
             openConnections++;
         }

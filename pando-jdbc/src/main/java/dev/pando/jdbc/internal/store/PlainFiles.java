@@ -86,6 +86,21 @@ public final class PlainFiles {
         }
     }
 
+    /** Throws SQLite's own error if an existing file is not a database. */
+    public static void requireDatabase(Path file) throws SQLException {
+        try (SQLiteConnection existing = open(file, new Properties());
+                Statement statement = existing.createStatement()) {
+            statement.execute("PRAGMA schema_version");
+        }
+    }
+
+    /** Replaces the content of a database in one transaction. */
+    public static void overwrite(Path source, Path target) throws SQLException {
+        try (SQLiteConnection complete = open(source, new Properties())) {
+            copy(complete, target);
+        }
+    }
+
     private static SQLiteConnection open(Path file, Properties properties) throws SQLException {
         String location = file.toAbsolutePath().toUri().toASCIIString();
         return new JDBC4Connection("jdbc:sqlite:" + location, location, properties);

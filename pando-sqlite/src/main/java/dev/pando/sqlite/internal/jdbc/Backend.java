@@ -1,5 +1,6 @@
 package dev.pando.sqlite.internal.jdbc;
 
+import dev.pando.sqlite.internal.sql.SqlRules;
 import dev.pando.sqlite.internal.changes.Setting;
 import java.lang.reflect.Method;
 import java.sql.ResultSet;
@@ -166,6 +167,11 @@ public interface Backend {
     /** Returns false only if SQLite would allow a write on a read-only connection, because it has nothing to do. */
     default boolean needsWriteAccess(Compiled statement) throws SQLException {
         return true;
+    }
+
+    /** Runs a {@link ParsedSql.Kind#COPY}. */
+    default void copy(Compiled statement, List<@Nullable Object> values) throws SQLException {
+        throw new SQLException(SqlRules.usesFiles(statement.parsed.argument()));
     }
 
     default void hintReadOnly(boolean isReadOnly) {}

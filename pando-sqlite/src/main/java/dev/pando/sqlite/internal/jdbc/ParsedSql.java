@@ -48,6 +48,8 @@ public record ParsedSql(
         OPTIMIZE,
         /** {@code PRAGMA query_only}, which belongs to the logical connection. Without an argument, it is a read. */
         QUERY_ONLY,
+        /** Writes the database to a file, whose name the text selects. The verb is the argument. Not for handlers. */
+        COPY,
         IGNORED
     }
 

@@ -170,6 +170,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
                     backend.optimize(Integer.decode(argument));
                 }
             }
+            case COPY -> backend.copy(statement, values);
             case IGNORED -> {}
         }
         return new Backend.Result(null, 0);

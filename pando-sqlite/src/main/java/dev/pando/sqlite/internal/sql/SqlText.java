@@ -22,7 +22,8 @@ public final class SqlText {
     /** A statement's tokens without the final semicolon, and its offsets in the SQL with that semicolon. */
     private record Statement(List<String> tokens, int start, int end) {}
 
-    private record Token(String text, int start, int end) {}
+    /** A token, and its offsets in the SQL. */
+    public record Token(String text, int start, int end) {}
 
     /** A statement's text from its first token to any final semicolon, and its tokens without that semicolon. */
     public record Part(String text, List<String> tokens) {}
@@ -113,7 +114,7 @@ public final class SqlText {
         return kind.equals("TRIGGER") && !tokens.subList(size - 2, size).equals(List.of(";", "END"));
     }
 
-    private static List<Token> tokens(String sql) {
+    public static List<Token> tokens(String sql) {
         List<Token> tokens = new ArrayList<>();
         int start = 0;
         while (start < sql.length()) {
