@@ -1,5 +1,6 @@
 package dev.pando.jdbc.simulation;
 
+import java.util.Map;
 import dev.pando.jdbc.internal.connection.OpenMode;
 import dev.pando.Consistency;
 import dev.pando.RaftOptions;
@@ -78,7 +79,7 @@ final class DriverProcess {
 
     Connection connect(Duration busyTimeout, Consistency consistency) throws SQLException {
         Connection connection = database.connect(
-                new ConnectionOptions("jdbc:pando:", OPTIONS, busyTimeout, Duration.ofSeconds(30), consistency, OpenMode.CREATE));
+                new ConnectionOptions("jdbc:pando:", OPTIONS, busyTimeout, Duration.ofSeconds(30), consistency, OpenMode.CREATE, Map.of()));
         opened.add(connection);
         return connection;
     }

@@ -1,5 +1,6 @@
 package dev.pando.jdbc.internal.connection;
 
+import java.util.Map;
 import dev.pando.Consistency;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.time.Duration;
  * @param busyTimeout how long a call waits for the write lock, or for the cluster
  * @param statementTimeout how long a statement may run on the writing connection, where it keeps other writers waiting
  * @param consistency how recent the state must be that a transaction without the write lock reads
+ * @param properties all of the connection's options by name, as the application has written them
  */
 public record ConnectionOptions(
-        String url, DatabaseOptions sql, Duration busyTimeout, Duration statementTimeout, Consistency consistency, OpenMode mode) {}
+        String url, DatabaseOptions sql, Duration busyTimeout, Duration statementTimeout, Consistency consistency, OpenMode mode, Map<String, String> properties) {}

@@ -1,5 +1,6 @@
 package dev.pando.jdbc.internal.connection;
 
+import org.jspecify.annotations.Nullable;
 import dev.pando.sqlite.internal.changes.Setting;
 import dev.pando.sqlite.internal.jdbc.ParsedSql;
 import dev.pando.sqlite.internal.jdbc.Rows;
@@ -14,11 +15,11 @@ import java.util.Optional;
  * JDBC connections, so they cannot keep these values. One thread uses it at a time.
  */
 final class ConnectionPragmas {
-    private static final List<Setting> OWN_SETTINGS = List.of(Setting.RECURSIVE_TRIGGERS, Setting.LEGACY_ALTER_TABLE);
-
+    private final TuningPragmas tuning = new TuningPragmas();
     private final CallLimits limits;
 
     private boolean hasForeignKeys;
+    private boolean defersForeignKeys;
     private boolean isQueryOnly;
 
     /** The bits of each {@link Setting} that is on. */
@@ -29,6 +30,7 @@ final class ConnectionPragmas {
         this.hasForeignKeys = options.sql().enforcesForeignKeys();
         this.settings = options.sql().settings();
         this.isQueryOnly = options.mode() == OpenMode.QUERY_ONLY;
+        options.properties().forEach(tuning::assign);
     }
 
     /** Returns the state in which the connection's next transaction starts. */
@@ -54,29 +56,47 @@ final class ConnectionPragmas {
         }
     }
 
-    /** Runs a {@link ParsedSql.Kind#REPORT} if it concerns one of these pragmas, and returns its result. */
-    Optional<Rows> run(ParsedSql report) {
-        if (report.reportsPragma("BUSY_TIMEOUT")) {
-            return Optional.of(runBusyTimeout(report.argument()));
+    void setInTransaction(Setting setting, boolean isOn) {
+        if (setting == Setting.DEFER_FOREIGN_KEYS) {
+            defersForeignKeys = isOn;
         }
-        if (report.reportsPragma("FOREIGN_KEYS")) {
-            return Optional.of(rowOf("FOREIGN_KEYS", hasForeignKeys));
-        }
-        return OWN_SETTINGS.stream()
-                .filter(setting -> report.reportsPragma(setting.name()))
-                .findFirst()
-                .map(setting -> rowOf(setting.name(), setting.isOnIn(settings)));
     }
 
-    /** @param assignedMs empty if the pragma only reads */
-    private Rows runBusyTimeout(String assignedMs) {
-        if (!assignedMs.isEmpty()) {
-            limits.setBusyTimeout(Duration.ofMillis(Math.max(0, Long.parseLong(assignedMs))));
-        }
-        return Rows.ofInteger("timeout", limits.busyTimeout().toMillis());
+    void onTransactionEnd() {
+        defersForeignKeys = false;
     }
 
-    private static Rows rowOf(String pragma, boolean isOn) {
-        return Rows.ofInteger(pragma.toLowerCase(Locale.ROOT), isOn ? 1 : 0);
+    /** Takes the value of an assignment that SQLite never sees. Any other statement has no effect. */
+    void assign(ParsedSql pragma) {
+        if (pragma.argument().isEmpty()) {
+            return;
+        }
+        if (pragma.pragmaName().equals("busy_timeout")) {
+            limits.setBusyTimeout(Duration.ofMillis(Math.max(0, Long.parseLong(pragma.argument()))));
+        } else {
+            tuning.assign(pragma.pragmaName(), pragma.argument());
+        }
+    }
+
+    /** Returns what a pragma reports, or an empty value if this class does not hold it. */
+    Optional<Rows> report(String name) {
+        String column = name.equals("busy_timeout") ? "timeout" : name;
+        return Optional.ofNullable(valueOf(name)).map(value -> Rows.ofInteger(column, value));
+    }
+
+    private @Nullable Long valueOf(String name) {
+        return switch (name) {
+            case "busy_timeout" -> Long.valueOf(limits.busyTimeout().toMillis());
+            case "defer_foreign_keys" -> numberOf(defersForeignKeys);
+            case "foreign_keys" -> numberOf(hasForeignKeys);
+            case "legacy_alter_table" -> numberOf(Setting.LEGACY_ALTER_TABLE.isOnIn(settings));
+            case "query_only" -> numberOf(isQueryOnly);
+            case "recursive_triggers" -> numberOf(Setting.RECURSIVE_TRIGGERS.isOnIn(settings));
+            default -> tuning.valueOf(name);
+        };
+    }
+
+    private static Long numberOf(boolean isOn) {
+        return isOn ? 1L : 0L;
     }
 }

@@ -1,5 +1,6 @@
 package dev.pando.jdbc.internal.connection;
 
+import dev.pando.jdbc.internal.store.Head;
 import java.util.Objects;
 import org.sqlite.core.DB;
 import org.sqlite.core.Codes;
@@ -67,7 +68,7 @@ final class DriverBackend implements Backend {
         this.limits = new CallLimits(database.environment, options.busyTimeout());
         OpenSnapshots snapshots = new OpenSnapshots(database, limits, this::shouldStopQuery);
         this.files = new ResultFiles(database.directory, limits);
-        this.context = new SqlTransaction.Context(database, options, limits, snapshots, files);
+        this.context = new SqlTransaction.Context(database, options, limits, snapshots, files, new DataVersion());
         this.onClose = onClose;
         this.pragmas = new ConnectionPragmas(options, limits);
     }
@@ -189,7 +190,7 @@ final class DriverBackend implements Backend {
 
     @Override
     public Opened open(Compiled statement, List<@Nullable Object> values, long maxRows) throws SQLException {
-        String sql = OwnTables.hideIn(statement.parsed.text());
+        String sql = OwnTables.hideIn(PragmaTables.replaceIn(statement.parsed.text(), this::ownPragma));
         // A pool tests its idle connections with a query such as SELECT 1, and never ends that transaction.
         if (isInTransaction && !isStarted() && !TABLE_ACCESS.matcher(sql).find()) {
             return runAlone(alone -> alone.open(sql, values, maxRows, /* locks= */ false));
@@ -210,13 +211,28 @@ final class DriverBackend implements Backend {
 
     @Override
     public @Nullable Rows report(Compiled statement, List<@Nullable Object> values) throws SQLException {
-        Optional<Rows> own = pragmas.run(statement.parsed);
+        pragmas.assign(statement.parsed);
+        Optional<Rows> own = ownPragma(statement.parsed.pragmaName());
         if (own.isPresent()) {
             return own.get();
         }
         Step<Result> step = Step.reading(statement.parsed.text(), values, 0, files);
         return runForRows(current -> current.read(step, locksForReads()), Result::rows)
                 .rows();
+    }
+
+    /** Returns what a pragma reports, or an empty value if the database itself reports it. */
+    private Optional<Rows> ownPragma(String name) throws SQLException {
+        if (!name.equals("data_version")) {
+            return pragmas.report(name);
+        }
+        Head seen = run(current -> current.readHead(locksForReads()));
+        return Optional.of(Rows.ofInteger(name, context.dataVersion().at(seen)));
+    }
+
+    @Override
+    public void noteIgnored(ParsedSql statement) {
+        pragmas.assign(statement);
     }
 
     @Override
@@ -319,6 +335,7 @@ final class DriverBackend implements Backend {
     public void set(Setting setting, boolean isOn) {
         if (isInTransaction) {
             defer(backend -> backend.set(setting, isOn));
+            pragmas.setInTransaction(setting, isOn);
         }
         pragmas.set(setting, isOn);
     }
@@ -391,6 +408,7 @@ final class DriverBackend implements Backend {
     @Override
     public void transactionEnded() {
         isInTransaction = false;
+        pragmas.onTransactionEnd();
         endTransaction();
     }
 

@@ -20,7 +20,6 @@ final class OwnTables {
             Pattern.compile("(?i)('[^']*')|[\"`\\[]?\\bmain[\"`\\]]?\\.(?=[\"`\\[]?sqlite_(master|schema))");
 
     private static final Pattern ROW_ID = Pattern.compile("(?i)\\browid\\b");
-    private static final Pattern WITH = Pattern.compile("(?i)^WITH\\b(\\s+RECURSIVE\\b)?");
 
     private OwnTables() {}
 
@@ -33,11 +32,7 @@ final class OwnTables {
         String columns = ROW_ID.matcher(select).find() ? "*, rowid" : "*";
         String visible = " AS (SELECT " + columns + " FROM main.sqlite_schema WHERE tbl_name NOT IN ('"
                 + String.join("', '", TABLES) + "'))";
-        String views = " sqlite_master" + visible + ", sqlite_schema" + visible;
-        Matcher with = WITH.matcher(unqualified);
-        return with.find()
-                ? with.group() + views + "," + unqualified.substring(with.end())
-                : "WITH" + views + " " + unqualified;
+        return CommonTables.addTo(unqualified, List.of("sqlite_master" + visible, "sqlite_schema" + visible));
     }
 
     private static boolean namesSchemaTable(String select) {

@@ -1,5 +1,6 @@
 package dev.pando.jdbc.internal.connection;
 
+import java.util.Objects;
 import dev.pando.Consistency;
 import dev.pando.jdbc.internal.store.Chain;
 import dev.pando.jdbc.internal.store.Head;
@@ -52,7 +53,8 @@ final class SqlTransaction implements Draft.Owner {
             ConnectionOptions options,
             CallLimits limits,
             OpenSnapshots snapshots,
-            ResultFiles files) {}
+            ResultFiles files,
+            DataVersion dataVersion) {}
 
     /** @param migration null unless the connection keeps the lock between its transactions */
     SqlTransaction(Context context, Recording.State start, @Nullable MigrationLock migration) {
@@ -465,7 +467,11 @@ final class SqlTransaction implements Draft.Owner {
                 return false;
             }
         }
-        return runner.commit(life, proposal, limits);
+        boolean isAccepted = runner.commit(life, proposal, limits);
+        if (isAccepted) {
+            context.dataVersion.onOwnCommit(proposal);
+        }
+        return isAccepted;
     }
 
     /** Returns false if the proposal's base is lost, or another transaction has taken the lock. */
@@ -482,8 +488,7 @@ final class SqlTransaction implements Draft.Owner {
 
     /** If only the member's clock shows that the reads were up to date, the leader confirms that with an empty commit. */
     private void commitReads() throws SQLException {
-        Chain drafted = draft == null ? null : draft.base();
-        Head seen = drafted != null ? drafted.tip() : reads.seen();
+        Head seen = seenHead();
         releaseData();
         touch();
         if (seen != null && needsProof()) {
@@ -495,6 +500,18 @@ final class SqlTransaction implements Draft.Owner {
         if (life.hasAskedForTurn()) {
             runner.finish(life, limits);
         }
+    }
+
+    /** Returns the state on which the transaction's results rest; null if it has none. */
+    private @Nullable Head seenHead() {
+        Chain drafted = draft == null ? null : draft.base();
+        return drafted != null ? drafted.tip() : reads.seen();
+    }
+
+    /** Returns the state that a {@link #read} would see. */
+    Head readHead(boolean locks) throws SQLException {
+        read((pool, backend) -> true, locks);
+        return Objects.requireNonNull(seenHead());
     }
 
     private boolean needsProof() {

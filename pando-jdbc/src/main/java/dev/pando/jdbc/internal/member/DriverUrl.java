@@ -97,7 +97,8 @@ public record DriverUrl(Path directory, Map<String, String> member, ConnectionOp
                         ? MemberOptions.durationOf(STATEMENT_TIMEOUT, options.get(STATEMENT_TIMEOUT))
                         : ChronoUnit.FOREVER.getDuration(),
                 consistencyOf(options.getOrDefault(CONSISTENCY, "linearizable")),
-                mode);
+                mode,
+                Map.copyOf(options));
     }
 
     /** Any option that is not the driver's own must be a property of sqlite-jdbc. */

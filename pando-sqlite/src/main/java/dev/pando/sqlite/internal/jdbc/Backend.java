@@ -174,6 +174,9 @@ public interface Backend {
         throw new SQLException(SqlRules.usesFiles(statement.parsed.argument()));
     }
 
+    /** Called for a {@link ParsedSql.Kind#IGNORED}, which may be a {@link ParsedSql#tuning}. */
+    default void noteIgnored(ParsedSql statement) {}
+
     default void hintReadOnly(boolean isReadOnly) {}
 
     default void setClientInfo(String name, @Nullable String value) {}

@@ -1,5 +1,6 @@
 package dev.pando.sqlite.internal.jdbc;
 
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param argument the name of a savepoint or a setting, the value that a pragma assigns, or {@code IMMEDIATE} for a
  *     {@code BEGIN} that locks; otherwise empty
  * @param names the words and quoted names in a write, and any table of FTS5 options that it changes; or the
- *     name of a pragma that reports a value. In upper case
+ *     name of a pragma that reports a value or tunes SQLite. In upper case
  * @param objection why no handler may run the statement; null if it is allowed
  */
 public record ParsedSql(
@@ -75,9 +76,14 @@ public record ParsedSql(
         return new ParsedSql(Kind.IGNORED, ignored().text, "", Set.of(), objection);
     }
 
-    /** @param name in upper case */
-    public boolean reportsPragma(String name) {
-        return kind == Kind.REPORT && names.contains(name);
+    /** Returns an assignment that has no effect on SQLite, and that a connection may remember. */
+    public static ParsedSql tuning(String name, String value) {
+        return new ParsedSql(Kind.IGNORED, ignored().text, value, Set.of(name), null);
+    }
+
+    /** Returns the name of a {@link #pragma} or a {@link #tuning} in lower case; otherwise an empty string. */
+    public String pragmaName() {
+        return isWrite() || names.isEmpty() ? "" : names.iterator().next().toLowerCase(Locale.ROOT);
     }
 
     public boolean isDml() {

@@ -171,7 +171,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
                 }
             }
             case COPY -> backend.copy(statement, values);
-            case IGNORED -> {}
+            case IGNORED -> backend.noteIgnored(statement.parsed);
         }
         return new Backend.Result(null, 0);
     }

@@ -89,7 +89,7 @@ final class Pragmas {
         return PragmaRules.of(name.toLowerCase(Locale.ROOT))
                 .objectionTo(value)
                 .map(objection -> rejected(name, objection))
-                .orElseGet(() -> ofSetting(name, value));
+                .orElseGet(() -> ofSetting(name, value, isOfMain));
     }
 
     private static ParsedSql rejected(String name, String objection) {
@@ -119,7 +119,7 @@ final class Pragmas {
         return ParsedSql.withoutText(Kind.OPTIMIZE, mask.isEmpty() ? DEFAULT_OPTIMIZATIONS : mask);
     }
 
-    private static ParsedSql ofSetting(String name, String value) {
+    private static ParsedSql ofSetting(String name, String value, boolean isOfMain) {
         boolean isOn = SettingRule.isOn(value);
         return switch (name) {
             case "FOREIGN_KEYS" -> ParsedSql.withoutText(isOn ? Kind.KEYS_ON : Kind.KEYS_OFF, "");
@@ -127,7 +127,10 @@ final class Pragmas {
                 ParsedSql.withoutText(isOn ? Kind.SWITCH_ON : Kind.SWITCH_OFF, name);
             case "QUERY_ONLY" -> ParsedSql.withoutText(Kind.QUERY_ONLY, Boolean.toString(isOn));
             case "BUSY_TIMEOUT" -> ParsedSql.pragma("PRAGMA " + name, name, value);
-            default -> ECHOED.contains(name) ? ParsedSql.pragma("PRAGMA " + name, name, "") : ParsedSql.ignored();
+            default -> {
+                String ofMain = isOfMain ? value : "";
+                yield ECHOED.contains(name) ? ParsedSql.pragma("PRAGMA " + name, name, ofMain) : ParsedSql.tuning(name, ofMain);
+            }
         };
     }
 
