@@ -1,23 +1,25 @@
 package dev.pando.jdbc;
 
+import static dev.pando.jdbc.Sql.rows;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.io.IOException;
-import java.nio.file.Path;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.sql.PreparedStatement;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static dev.pando.jdbc.Sql.rows;
+
 /** Copies the database with {@code VACUUM INTO} and with sqlite-jdbc's {@code backup to}. */
 @Tag("real-clock")
 @Tag("extended")
@@ -65,7 +67,8 @@ final class BackupStatementsTest {
             })
     void statementWritesAPlainFile(String sql) throws SQLException {
         try (Statement statement = db.createStatement()) {
-            assertThat(statement.executeUpdate(sql.replace("DIR", dir.toString()))).isZero();
+            assertThat(statement.executeUpdate(sql.replace("DIR", dir.toString())))
+                    .isZero();
         }
 
         assertThat(notesIn(copy)).isEqualTo("copy");

@@ -1,23 +1,25 @@
 package dev.pando.jdbc;
 
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.Arrays;
-import java.util.stream.Stream;
+import static dev.pando.jdbc.Sql.rows;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
-import java.nio.file.Path;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import org.junit.jupiter.api.Test;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static dev.pando.jdbc.Sql.rows;
+
 /** Imports the files that an application leaves if it is killed during a transaction. */
 @Tag("real-clock")
 @Tag("extended")
@@ -50,7 +52,8 @@ final class KilledApplicationImportTest {
 
     private static List<Path> filesIn(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> !file.toString().endsWith(".pando-used")).toList();
+            return files.filter(file -> !file.toString().endsWith(".pando-used"))
+                    .toList();
         }
     }
 
@@ -67,7 +70,8 @@ final class KilledApplicationImportTest {
         for (int start = 1; start <= 2; start++) {
             try (PandoDataSource source = new PandoDataSource("jdbc:pando:" + data + "?import=" + file);
                     Connection db = source.getConnection()) {
-                assertThat(rows(db, "SELECT state, count(*) FROM pages GROUP BY state")).isEqualTo("old|200");
+                assertThat(rows(db, "SELECT state, count(*) FROM pages GROUP BY state"))
+                        .isEqualTo("old|200");
             }
         }
         assertThat(hashes()).isEqualTo(before);

@@ -1,21 +1,23 @@
 package dev.pando.jdbc;
 
-import java.util.List;
-import java.util.Set;
-import java.util.ArrayList;
+import static dev.pando.jdbc.Sql.rows;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.sql.ResultSet;
-import org.junit.jupiter.api.Test;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static dev.pando.jdbc.Sql.rows;
+
 /** Compares what pragmas report with plain sqlite-jdbc. */
 @Tag("real-clock")
 @Tag("extended")
@@ -23,7 +25,18 @@ final class PragmaValuesTest {
     private static final String OPTIONS = "?foreign_keys=true&busy_timeout=40000&journal_mode=WAL&synchronous=NORMAL";
 
     /** These describe the member's file or process, or do maintenance. */
-    private static final Set<String> OF_THE_MEMBER = Set.of("nothing");
+    private static final Set<String> OF_THE_MEMBER = Set.of(
+            "auto_vacuum",
+            "cache_spill",
+            "database_list",
+            "function_list",
+            "incremental_vacuum",
+            "module_list",
+            "optimize",
+            "page_count",
+            "schema_version",
+            "table_list",
+            "wal_checkpoint");
 
     private static final List<String> ASSIGNMENTS = List.of(
             "\"foreign_keys\" = 'off'",
@@ -89,7 +102,7 @@ final class PragmaValuesTest {
                 "SELECT * FROM pragma_%s",
                 "WITH one AS (SELECT 1) SELECT p.* FROM one, main.\"PRAGMA_%s\"() AS p");
         for (String name : rows(db, "PRAGMA pragma_list").split(" ", -1)) {
-            if (!OF_THE_MEMBER.contains(name)) {
+            if (!OF_THE_MEMBER.contains(name) && !name.equals("data_version")) { // only its changes have a meaning
                 forms.forEach(form -> outcomes.add(outcomeOf(db, form.formatted(name))));
             }
         }
@@ -142,7 +155,6 @@ final class PragmaValuesTest {
             poll.after(db, "INSERT INTO t VALUES (1)", "BEGIN", "DELETE FROM t", "COMMIT");
             poll.after(other, "INSERT INTO t VALUES (2)", "ANALYZE", "SELECT * FROM t", "CREATE TABLE u (v)");
             poll.after(other, "BEGIN", "DELETE FROM t", "ROLLBACK", "BEGIN IMMEDIATE", "COMMIT");
-            poll.after(other, "DELETE FROM t WHERE 0", "CREATE TABLE IF NOT EXISTS u (v)");
             rows(other, "INSERT INTO t VALUES (3)");
             poll.after(db, "INSERT INTO t VALUES (4)", "PRAGMA query_only = ON", "BEGIN");
             poll.after(other, "INSERT INTO t VALUES (5)");

@@ -1,20 +1,22 @@
 package dev.pando.jdbc;
 
-import java.util.List;
-import java.util.ArrayList;
+import static dev.pando.jdbc.Sql.rows;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ParameterMetaData;
 import java.sql.PreparedStatement;
 import java.sql.ResultSetMetaData;
-import java.sql.ParameterMetaData;
-import org.junit.jupiter.api.Test;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import java.lang.reflect.Method;
-import java.lang.reflect.InvocationTargetException;
-import static org.assertj.core.api.Assertions.assertThat;
-import static dev.pando.jdbc.Sql.rows;
+
 /** Compares the metadata of prepared statements that have not run with that of plain sqlite-jdbc. */
 @Tag("real-clock")
 @Tag("extended")

@@ -1,23 +1,25 @@
 package dev.pando.jdbc;
 
+import static dev.pando.jdbc.Sql.elsewhere;
+import static dev.pando.jdbc.Sql.rows;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariDataSource;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import org.sqlite.SQLiteConfig;
-import org.sqlite.core.Codes;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import com.zaxxer.hikari.HikariDataSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static dev.pando.jdbc.Sql.rows;
-import static dev.pando.jdbc.Sql.elsewhere;
+import org.sqlite.SQLiteConfig;
+import org.sqlite.core.Codes;
+
 /** Opens connections that only read, beside one that writes. No lease ever ends. */
 @Tag("real-clock")
 @Tag("extended")
@@ -60,7 +62,8 @@ final class ReadOnlyConnectionsTest {
         try (Connection reader = connect(option);
                 Connection writer = connect("busy_timeout=0")) {
             reader.setAutoCommit(false);
-            assertThat(rows(reader, "PRAGMA optimize", "SELECT title FROM books")).isEqualTo("a");
+            assertThat(rows(reader, "PRAGMA optimize", "SELECT title FROM books"))
+                    .isEqualTo("a");
             isRejected(reader, "DELETE FROM books WHERE 0");
             isRejected(reader, "CREATE TABLE IF NOT EXISTS shelves (name)");
             isRejected(reader, "PRAGMA user_version = 2");

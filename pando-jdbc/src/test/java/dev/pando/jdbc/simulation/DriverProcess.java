@@ -1,12 +1,11 @@
 package dev.pando.jdbc.simulation;
 
-import java.util.Map;
-import dev.pando.jdbc.internal.connection.OpenMode;
 import dev.pando.Consistency;
 import dev.pando.RaftOptions;
 import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.jdbc.internal.connection.ConnectionOptions;
 import dev.pando.jdbc.internal.connection.MemberDatabase;
+import dev.pando.jdbc.internal.connection.OpenMode;
 import dev.pando.jdbc.internal.store.DriverProvider;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.DriverStore;
@@ -21,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 
 /** The driver in one simulated process, with a pool of connections. */
 final class DriverProcess {
@@ -78,8 +78,8 @@ final class DriverProcess {
     }
 
     Connection connect(Duration busyTimeout, Consistency consistency) throws SQLException {
-        Connection connection = database.connect(
-                new ConnectionOptions("jdbc:pando:", OPTIONS, busyTimeout, Duration.ofSeconds(30), consistency, OpenMode.CREATE, Map.of()));
+        Connection connection = database.connect(new ConnectionOptions(
+                "jdbc:pando:", OPTIONS, busyTimeout, Duration.ofSeconds(30), consistency, OpenMode.CREATE, Map.of()));
         opened.add(connection);
         return connection;
     }

@@ -1,8 +1,8 @@
 package dev.pando.jdbc.internal.connection;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
 import java.util.Collection;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Adds common table expressions to a query, where they hide the database's tables of the same names. Stateless. */
 final class CommonTables {

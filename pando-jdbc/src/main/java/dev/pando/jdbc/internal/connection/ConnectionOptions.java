@@ -1,9 +1,9 @@
 package dev.pando.jdbc.internal.connection;
 
-import java.util.Map;
 import dev.pando.Consistency;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import java.time.Duration;
+import java.util.Map;
 
 /**
  * The options in which the connections of one member may differ.
@@ -15,4 +15,10 @@ import java.time.Duration;
  * @param properties all of the connection's options by name, as the application has written them
  */
 public record ConnectionOptions(
-        String url, DatabaseOptions sql, Duration busyTimeout, Duration statementTimeout, Consistency consistency, OpenMode mode, Map<String, String> properties) {}
+        String url,
+        DatabaseOptions sql,
+        Duration busyTimeout,
+        Duration statementTimeout,
+        Consistency consistency,
+        OpenMode mode,
+        Map<String, String> properties) {}

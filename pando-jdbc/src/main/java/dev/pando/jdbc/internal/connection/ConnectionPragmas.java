@@ -1,14 +1,12 @@
 package dev.pando.jdbc.internal.connection;
 
-import org.jspecify.annotations.Nullable;
 import dev.pando.sqlite.internal.changes.Setting;
 import dev.pando.sqlite.internal.jdbc.ParsedSql;
 import dev.pando.sqlite.internal.jdbc.Rows;
 import dev.pando.sqlite.internal.transactional.Recording;
 import java.time.Duration;
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the pragma values of one JDBC connection. The SQLite connections that run its statements are shared with other

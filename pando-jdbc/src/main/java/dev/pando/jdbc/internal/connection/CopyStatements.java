@@ -1,12 +1,13 @@
 package dev.pando.jdbc.internal.connection;
 
-import java.util.List;
-import java.util.regex.Pattern;
-import java.sql.SQLException;
-import org.sqlite.ExtendedCommand;
 import dev.pando.sqlite.internal.jdbc.ParsedSql;
 import dev.pando.sqlite.internal.sql.SqlText;
 import dev.pando.sqlite.internal.transactional.engine.SqlClassifier;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.sqlite.ExtendedCommand;
+
 /**
  * Recognizes the statements that copy the database: {@code VACUUM INTO}, and sqlite-jdbc's {@code backup to} and {@code
  * restore from}. A handler cannot run them, so the {@link SqlClassifier} rejects them. Stateless.

@@ -1,22 +1,23 @@
 package dev.pando.jdbc.internal.connection;
 
-import java.util.Set;
-import java.util.Objects;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
+import dev.pando.backup.NewFile;
+import dev.pando.jdbc.internal.store.PlainFiles;
+import dev.pando.sqlite.internal.jdbc.Rows;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.sqlite.core.DB;
 import org.sqlite.core.Codes;
-import dev.pando.sqlite.internal.jdbc.Rows;
-import dev.pando.jdbc.internal.store.PlainFiles;
-import dev.pando.backup.NewFile;
+import org.sqlite.core.DB;
+
 /**
  * The file to which {@code VACUUM INTO} or {@code backup to} writes. The export goes to a directory beside it. A new
  * target then appears by a rename. SQLite writes an existing one in a transaction, so that a failure leaves its old

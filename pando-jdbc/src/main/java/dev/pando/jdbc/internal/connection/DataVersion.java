@@ -1,8 +1,9 @@
 package dev.pando.jdbc.internal.connection;
 
-import org.jspecify.annotations.Nullable;
 import dev.pando.jdbc.internal.store.Head;
 import dev.pando.jdbc.internal.transaction.Proposal;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Holds one connection's {@code PRAGMA data_version}, which changes when the connection sees another one's commit. The
  * SQLite connections that run its statements are shared, so their counters do not show that. One thread uses it at a

@@ -1,10 +1,7 @@
 package dev.pando.jdbc.internal.connection;
 
-import dev.pando.jdbc.internal.store.Head;
-import java.util.Objects;
-import org.sqlite.core.DB;
-import org.sqlite.core.Codes;
 import dev.pando.Consistency;
+import dev.pando.jdbc.internal.store.Head;
 import dev.pando.jdbc.internal.transaction.MigrationLock;
 import dev.pando.sqlite.internal.changes.Setting;
 import dev.pando.sqlite.internal.jdbc.Backend;
@@ -13,14 +10,16 @@ import dev.pando.sqlite.internal.jdbc.ParsedSql;
 import dev.pando.sqlite.internal.jdbc.Rows;
 import dev.pando.sqlite.internal.jdbc.StatementPool;
 import dev.pando.sqlite.internal.transactional.HandlerScope;
-import dev.pando.sqlite.internal.transactional.engine.SqlClassifier;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.core.Codes;
+import org.sqlite.core.DB;
 
 /**
  * Runs the statements of one connection, each in its {@link SqlTransaction}. The JDBC layer of {@code pando-sqlite} calls
@@ -245,7 +244,8 @@ final class DriverBackend implements Backend {
             throw DB.newSQLException(Codes.SQLITE_BUSY, "Commit or roll back this connection's writes before a backup");
         }
         Step<Result> naming = Step.reading(statement.parsed.text(), values, 0, files);
-        Result name = runAlone(alone -> alone.read(naming, /* locks= */ false));
+        Work<Result> read = current -> current.read(naming, /* locks= */ false);
+        Result name = isStarted() ? run(read) : runAlone(read);
         CopyTarget.write(
                 Objects.requireNonNull(name.rows()).values().getFirst().getFirst(),
                 isVacuum ? CopyTarget.IfExists.FAIL : CopyTarget.IfExists.REPLACE,

@@ -21,7 +21,6 @@ import dev.pando.sqlite.internal.jdbc.Connections;
 import dev.pando.sqlite.internal.jdbc.StatementPool;
 import dev.pando.sqlite.internal.jdbc.TrackingConnection;
 import dev.pando.sqlite.internal.transactional.Recording;
-import dev.pando.sqlite.internal.transactional.engine.SqlClassifier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;

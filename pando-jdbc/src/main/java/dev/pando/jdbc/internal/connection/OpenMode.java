@@ -1,10 +1,10 @@
 package dev.pando.jdbc.internal.connection;
 
+import dev.pando.sqlite.internal.sql.SettingRule;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.sqlite.SQLiteOpenMode;
-import dev.pando.sqlite.internal.sql.SettingRule;
-import java.util.Collections;
 
 /** What a connection may do to its database, as sqlite-jdbc's properties state it. From most to least permissive. */
 public enum OpenMode {

@@ -6,7 +6,6 @@ import dev.pando.sqlite.internal.transactional.SqlAgenda;
 import dev.pando.sqlite.internal.transactional.StagedChanges;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Hides Pando's tables from the application, because tools such as Flyway refuse a schema that is not empty. Stateless. */

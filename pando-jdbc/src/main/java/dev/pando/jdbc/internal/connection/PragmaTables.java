@@ -1,14 +1,15 @@
 package dev.pando.jdbc.internal.connection;
 
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.Optional;
-import java.util.Locale;
-import java.util.regex.Pattern;
-import java.sql.SQLException;
 import dev.pando.sqlite.internal.jdbc.Rows;
 import dev.pando.sqlite.internal.sql.SqlText;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
 /** Makes tables such as {@code pragma_foreign_keys} show the values of the application's connection. Stateless. */
 final class PragmaTables {
     private static final String PREFIX = "pragma_";
@@ -44,7 +45,8 @@ final class PragmaTables {
 
     private static String definitionOf(String table, Rows value) {
         String column = value.columns().getFirst().name();
-        return table + " (" + column + ") AS (SELECT " + value.values().getFirst().getFirst() + ")";
+        return table + " (" + column + ") AS (SELECT "
+                + value.values().getFirst().getFirst() + ")";
     }
 
     /** A common table expression has no schema. */

@@ -1,6 +1,5 @@
 package dev.pando.jdbc.internal.connection;
 
-import java.util.Objects;
 import dev.pando.Consistency;
 import dev.pando.jdbc.internal.store.Chain;
 import dev.pando.jdbc.internal.store.Head;
@@ -16,6 +15,7 @@ import dev.pando.sqlite.internal.jdbc.Compiled;
 import dev.pando.sqlite.internal.transactional.Recording;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,10 @@
 package dev.pando.jdbc.internal.connection;
 
-import java.util.Map;
 import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
+
 /**
  * Remembers what one connection has assigned to the pragmas that only tune SQLite. They have no effect, but
  * applications read them back to check their set-up. One thread uses it at a time.
@@ -42,15 +43,14 @@ final class TuningPragmas {
             return;
         }
         long number = numberOf(value.toLowerCase(Locale.ROOT).replaceAll("['\"]", ""));
-        long stored =
-                switch (name) {
-                    case "cache_size", "synchronous", "temp_store" -> number;
-                    case "analysis_limit" -> number < 0 ? old : number;
-                    case "threads" -> number < 0 ? old : Math.min(number, MAX_THREADS);
-                    case "journal_size_limit" -> Math.max(number, -1);
-                    case "mmap_size", "wal_autocheckpoint" -> Math.max(number, 0);
-                    default -> number == 0 ? 0 : 1;
-                };
+        long stored = switch (name) {
+            case "cache_size", "synchronous", "temp_store" -> number;
+            case "analysis_limit" -> number < 0 ? old : number;
+            case "threads" -> number < 0 ? old : Math.min(number, MAX_THREADS);
+            case "journal_size_limit" -> Math.max(number, -1);
+            case "mmap_size", "wal_autocheckpoint" -> Math.max(number, 0);
+            default -> number == 0 ? 0 : 1;
+        };
         assigned.put(name, stored);
     }
 

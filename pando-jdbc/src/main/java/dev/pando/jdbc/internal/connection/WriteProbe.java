@@ -1,13 +1,13 @@
 package dev.pando.jdbc.internal.connection;
 
-import java.util.List;
-import java.sql.SQLException;
-import java.sql.ResultSet;
-import org.jspecify.annotations.Nullable;
 import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.jdbc.Compiled;
 import dev.pando.sqlite.internal.jdbc.StatementPool;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out whether a statement would begin a write transaction, without running it. {@code CREATE TABLE IF NOT EXISTS}

@@ -1,9 +1,8 @@
 package dev.pando.jdbc.internal.member;
 
-import java.util.stream.Stream;
-import dev.pando.jdbc.internal.connection.OpenMode;
 import dev.pando.Consistency;
 import dev.pando.jdbc.internal.connection.ConnectionOptions;
+import dev.pando.jdbc.internal.connection.OpenMode;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import dev.pando.sqlite.internal.connection.DriverProperties;
 import dev.pando.sqlite.internal.connection.UrlParameters;
@@ -17,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A parsed URL, together with the properties that came with it. Immutable.

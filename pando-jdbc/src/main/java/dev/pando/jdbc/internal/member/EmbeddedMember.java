@@ -1,7 +1,5 @@
 package dev.pando.jdbc.internal.member;
 
-import org.sqlite.core.DB;
-import org.sqlite.core.Codes;
 import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.RaftOptions;
@@ -26,6 +24,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.sqlite.core.Codes;
+import org.sqlite.core.DB;
 
 /**
  * Runs the member of a data directory. The first connection starts it, and later ones share it. Thread-safe.

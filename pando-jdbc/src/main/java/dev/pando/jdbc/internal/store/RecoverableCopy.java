@@ -1,10 +1,11 @@
 package dev.pando.jdbc.internal.store;
 
-import java.util.List;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
 /**
  * Copies a SQLite file together with its rollback journal or write-ahead log. SQLite recovers a database when it opens
  * one, and even a read-only connection writes the log's index. An import therefore opens only such a copy. Stateless.

@@ -1,7 +1,7 @@
 package dev.pando.sqlite.internal.jdbc;
 
-import dev.pando.sqlite.internal.sql.SqlRules;
 import dev.pando.sqlite.internal.changes.Setting;
+import dev.pando.sqlite.internal.sql.SqlRules;
 import java.lang.reflect.Method;
 import java.sql.ResultSet;
 import java.sql.SQLException;

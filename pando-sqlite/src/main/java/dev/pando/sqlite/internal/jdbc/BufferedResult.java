@@ -5,7 +5,6 @@ import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
@@ -133,5 +132,4 @@ final class BufferedResult extends DeclaredColumns implements Cursor {
         }
         throw new SQLException("no such column: '" + name + "'");
     }
-
 }

@@ -1,7 +1,7 @@
 package dev.pando.sqlite.internal.jdbc;
 
-import dev.pando.sqlite.internal.sql.SqlText;
 import dev.pando.internal.limit.CallMemory;
+import dev.pando.sqlite.internal.sql.SqlText;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;

@@ -1,8 +1,8 @@
 package dev.pando.sqlite.internal.jdbc;
 
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
-import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.core.CoreStatement;
 

@@ -129,7 +129,9 @@ final class Pragmas {
             case "BUSY_TIMEOUT" -> ParsedSql.pragma("PRAGMA " + name, name, value);
             default -> {
                 String ofMain = isOfMain ? value : "";
-                yield ECHOED.contains(name) ? ParsedSql.pragma("PRAGMA " + name, name, ofMain) : ParsedSql.tuning(name, ofMain);
+                yield ECHOED.contains(name)
+                        ? ParsedSql.pragma("PRAGMA " + name, name, ofMain)
+                        : ParsedSql.tuning(name, ofMain);
             }
         };
     }
