@@ -330,6 +330,8 @@ class RecordedWritesTest extends RecordedFixture {
             fails(db, "CREATE TRIGGER g AFTER INSERT ON t BEGIN DELETE FROM pando_records; END", "belongs to Pando");
             fails(db, insert("(SELECT * FROM pragma_page_count)"), "differs between members");
             fails(db, "ATTACH ':memory:' AS x", "does not allow ATTACH");
+            fails(db, "VACUUM INTO 'x'", "does not allow VACUUM INTO");
+            fails(db, "backup to x", "does not allow BACKUP");
             fails(db, "SELECT * FROM pragma_optimize", "writes");
             fails(db, "EXPLAIN PRAGMA writable_schema = ON", "cannot explain");
             fails(db, "PRAGMA writable_schema = ON", "writable_schema is not supported");
