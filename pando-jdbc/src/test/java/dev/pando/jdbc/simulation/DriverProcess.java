@@ -5,6 +5,7 @@ import dev.pando.RaftOptions;
 import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.jdbc.internal.connection.ConnectionOptions;
 import dev.pando.jdbc.internal.connection.MemberDatabase;
+import dev.pando.jdbc.internal.connection.OpenMode;
 import dev.pando.jdbc.internal.store.DriverProvider;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.DriverStore;
@@ -19,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 
 /** The driver in one simulated process, with a pool of connections. */
 final class DriverProcess {
@@ -80,8 +82,9 @@ final class DriverProcess {
     }
 
     Connection connect(Duration busyTimeout, Consistency consistency, boolean defersLock) throws SQLException {
+        Map<String, String> properties = Map.of("transaction_mode", defersLock ? "DEFERRED" : "IMMEDIATE");
         Connection connection = database.connect(new ConnectionOptions(
-                "jdbc:pando:", OPTIONS, busyTimeout, Duration.ofSeconds(30), consistency, defersLock));
+                "jdbc:pando:", OPTIONS, busyTimeout, Duration.ofSeconds(30), consistency, OpenMode.CREATE, properties));
         opened.add(connection);
         return connection;
     }

@@ -1,6 +1,7 @@
 package dev.pando.jdbc.internal.connection;
 
 import dev.pando.Consistency;
+import dev.pando.jdbc.internal.store.Head;
 import dev.pando.jdbc.internal.transaction.MigrationLock;
 import dev.pando.sqlite.internal.changes.Setting;
 import dev.pando.sqlite.internal.jdbc.Backend;
@@ -9,15 +10,17 @@ import dev.pando.sqlite.internal.jdbc.ParsedSql;
 import dev.pando.sqlite.internal.jdbc.Rows;
 import dev.pando.sqlite.internal.jdbc.StatementPool;
 import dev.pando.sqlite.internal.transactional.HandlerScope;
-import dev.pando.sqlite.internal.transactional.engine.SqlClassifier;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.core.Codes;
+import org.sqlite.core.DB;
 
 /**
  * Runs the statements of one connection, each in its {@link SqlTransaction}. The JDBC layer of {@code pando-sqlite} calls
@@ -67,7 +70,7 @@ final class DriverBackend implements Backend {
         OpenSnapshots snapshots = new OpenSnapshots(database, limits, this::shouldStopQuery);
         this.files = new ResultFiles(database.directory, limits);
         this.temporary = new TemporaryTables(database, limits, this::shouldStopQuery);
-        this.context = new SqlTransaction.Context(database, options, limits, snapshots, files, temporary);
+        this.context = new SqlTransaction.Context(database, options, limits, snapshots, files, temporary, new DataVersion());
         this.onClose = onClose;
         this.pragmas = new ConnectionPragmas(options, limits);
     }
@@ -101,7 +104,7 @@ final class DriverBackend implements Backend {
 
     /** Returns whether a read takes the write lock, if it is the first statement of its transaction. */
     private boolean locksForReads() {
-        return isInTransaction && !isReadOnly && !options.defersLock();
+        return isInTransaction && !isReadOnly() && !pragmas.isQueryOnly() && !options.defersLock();
     }
 
     /** Runs work in the open transaction, or else in one of its own. */
@@ -148,7 +151,7 @@ final class DriverBackend implements Backend {
 
     @Override
     public List<String> split(String script) {
-        return SqlClassifier.split(script);
+        return CopyStatements.split(script);
     }
 
     /** Only the connection's own database is read through this method. */
@@ -161,13 +164,15 @@ final class DriverBackend implements Backend {
     public Compiled compile(StatementPool pool, String sql) throws SQLException {
         ParsedSql parsed = pool.parse(sql);
         boolean isQuery = parsed.kind() == ParsedSql.Kind.SELECT || parsed.kind() == ParsedSql.Kind.REPORT;
-        if (!isQuery && !parsed.isWrite()) {
+        boolean isCopy = parsed.kind() == ParsedSql.Kind.COPY;
+        if (!isQuery && !isCopy && !parsed.isWrite()) {
             return pool.take(sql);
         }
         requireNoHandler();
         SqlTransaction current = transaction != null ? transaction : newTransaction();
         Compiled.Shape known = current.tryToDescribe(parsed.text(), temporary.areNeededBy(parsed));
-        return pool.takeStandIn(sql, parsed, known != null ? known : describeLatest(parsed));
+        Compiled.Shape shape = known != null ? known : describeLatest(parsed);
+        return pool.takeStandIn(sql, parsed, isCopy ? new Compiled.Shape(shape.parameters(), List.of()) : shape);
     }
 
     /**
@@ -192,7 +197,7 @@ final class DriverBackend implements Backend {
 
     @Override
     public Opened open(Compiled statement, List<@Nullable Object> values, long maxRows) throws SQLException {
-        String sql = OwnTables.hideIn(statement.parsed.text());
+        String sql = OwnTables.hideIn(PragmaTables.replaceIn(statement.parsed.text(), this::ownPragma));
         if (temporary.areNeededBy(statement.parsed)) { // a cursor would keep the private reader on its state
             return new Opened(null, readWhole(Step.reading(sql, values, maxRows, files), /* needsTemporary= */ true));
         }
@@ -216,7 +221,8 @@ final class DriverBackend implements Backend {
 
     @Override
     public @Nullable Rows report(Compiled statement, List<@Nullable Object> values) throws SQLException {
-        Optional<Rows> own = pragmas.run(statement.parsed);
+        pragmas.assign(statement.parsed);
+        Optional<Rows> own = ownPragma(statement.parsed.pragmaName());
         if (own.isPresent()) {
             return own.get();
         }
@@ -229,6 +235,39 @@ final class DriverBackend implements Backend {
                 .rows();
     }
 
+    /** Returns what a pragma reports, or an empty value if the database itself reports it. */
+    private Optional<Rows> ownPragma(String name) throws SQLException {
+        if (!name.equals("data_version")) {
+            return pragmas.report(name);
+        }
+        Head seen = run(current -> current.readHead(locksForReads()));
+        return Optional.of(Rows.ofInteger(name, context.dataVersion().at(seen)));
+    }
+
+    @Override
+    public void noteIgnored(ParsedSql statement) {
+        pragmas.assign(statement);
+    }
+
+    @Override
+    public void copy(Compiled statement, List<@Nullable Object> values) throws SQLException {
+        boolean isVacuum = statement.parsed.argument().equals(CopyStatements.VACUUM);
+        if (isVacuum && isInTransaction) {
+            throw DB.newSQLException(Codes.SQLITE_ERROR, "cannot VACUUM from within a transaction");
+        }
+        if (transaction != null && !transaction.hasOnlyRead()) {
+            throw DB.newSQLException(Codes.SQLITE_BUSY, "Commit or roll back this connection's writes before a backup");
+        }
+        Step<Result> naming = Step.reading(statement.parsed.text(), values, 0, files);
+        Work<Result> read = current -> current.read(naming, /* locks= */ false);
+        Result name = isStarted() ? run(read) : runAlone(read);
+        CopyTarget.write(
+                Objects.requireNonNull(name.rows()).values().getFirst().getFirst(),
+                isVacuum ? CopyTarget.IfExists.FAIL : CopyTarget.IfExists.REPLACE,
+                database.directory,
+                file -> database.export(file, limits));
+    }
+
     @Override
     public void beforeStatement() {
         statementsBefore = statements;
@@ -236,6 +275,12 @@ final class DriverBackend implements Backend {
 
     @Override
     public void lockForWriting() throws SQLException {
+        if (pragmas.isQueryOnly()) {
+            throw DB.newSQLException(Codes.SQLITE_READONLY, "attempt to write a readonly database");
+        }
+        if (isOpenedReadOnly()) {
+            return; // as on SQLite
+        }
         run(current -> {
             current.lock();
             return true;
@@ -313,6 +358,7 @@ final class DriverBackend implements Backend {
     public void set(Setting setting, boolean isOn) {
         if (isInTransaction) {
             defer(backend -> backend.set(setting, isOn));
+            pragmas.setInTransaction(setting, isOn);
         }
         pragmas.set(setting, isOn);
     }
@@ -388,6 +434,7 @@ final class DriverBackend implements Backend {
     @Override
     public void transactionEnded() {
         isInTransaction = false;
+        pragmas.onTransactionEnd();
         endTransaction();
     }
 
@@ -403,7 +450,31 @@ final class DriverBackend implements Backend {
 
     @Override
     public boolean isReadOnly() {
-        return isReadOnly;
+        return isReadOnly || isOpenedReadOnly();
+    }
+
+    @Override
+    public boolean isOpenedReadOnly() {
+        return options.mode() == OpenMode.READ_ONLY;
+    }
+
+    @Override
+    public boolean startsQueryOnly() {
+        return options.mode() == OpenMode.QUERY_ONLY;
+    }
+
+    @Override
+    public void noteQueryOnly(boolean isOn) {
+        pragmas.setQueryOnly(isOn);
+    }
+
+    @Override
+    public boolean needsWriteAccess(Compiled statement) throws SQLException {
+        ParsedSql parsed = statement.parsed;
+        if (!parsed.hasVerb("CREATE") && !parsed.hasVerb("DROP")) {
+            return true;
+        }
+        return run(current -> current.read(new WriteProbe(parsed.text()), /* locks= */ false));
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.pando.jdbc.internal.member;
 
 import dev.pando.Consistency;
 import dev.pando.jdbc.internal.connection.ConnectionOptions;
+import dev.pando.jdbc.internal.connection.OpenMode;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import dev.pando.sqlite.internal.connection.DriverProperties;
 import dev.pando.sqlite.internal.connection.UrlParameters;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * A parsed URL, together with the properties that came with it. Immutable.
@@ -55,6 +57,12 @@ public record DriverUrl(Path directory, Map<String, String> member, ConnectionOp
                 && database().dates().equals(other.database().dates());
     }
 
+    /** Returns whether a connection may start a member without data. Some options name data that exists elsewhere. */
+    boolean mayStartWithoutData() {
+        return connection.mode() == OpenMode.CREATE
+                || Stream.of("peers", "join", "import", "restore").anyMatch(member::containsKey);
+    }
+
     /** @throws IllegalArgumentException naming an option that is unknown or invalid */
     public static DriverUrl parse(String url, Properties given) {
         String rest = withoutPrefix(url);
@@ -80,6 +88,7 @@ public record DriverUrl(Path directory, Map<String, String> member, ConnectionOp
     }
 
     private static ConnectionOptions connectionOptionsOf(String url, Map<String, String> options) {
+        OpenMode mode = OpenMode.takeFrom(options);
         return new ConnectionOptions(
                 url,
                 sqliteOptionsOf(options),
@@ -88,7 +97,8 @@ public record DriverUrl(Path directory, Map<String, String> member, ConnectionOp
                         ? MemberOptions.durationOf(STATEMENT_TIMEOUT, options.get(STATEMENT_TIMEOUT))
                         : ChronoUnit.FOREVER.getDuration(),
                 consistencyOf(options.getOrDefault(CONSISTENCY, "linearizable")),
-                "DEFERRED".equalsIgnoreCase(options.get("transaction_mode")));
+                mode,
+                Map.copyOf(options));
     }
 
     /** Any option that is not the driver's own must be a property of sqlite-jdbc. */

@@ -24,6 +24,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.sqlite.core.Codes;
+import org.sqlite.core.DB;
 
 /**
  * Runs the member of a data directory. The first connection starts it, and later ones share it. Thread-safe.
@@ -105,11 +107,21 @@ public final class EmbeddedMember {
     public Connection connect(DriverUrl url) throws InterruptedException, SQLException {
         mutex.lockInterruptibly();
         try {
+            requireDatabase(url);
             Connection connection = open(url).connect(url.connection());
             connects.incrementAndGet();
             return connection;
         } finally {
             mutex.unlock();
+        }
+    }
+
+    private void requireDatabase(DriverUrl url) throws SQLException {
+        if (running == null && !url.mayStartWithoutData() && !MemberOptions.holdsMember(url.directory())) {
+            throw DB.newSQLException(
+                    Codes.SQLITE_CANTOPEN,
+                    url.directory() + " has no database, and this connection's open_mode, mode or query_only does not"
+                            + " create one. Check the directory, or first connect without that property");
         }
     }
 

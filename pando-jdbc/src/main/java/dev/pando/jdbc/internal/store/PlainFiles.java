@@ -17,7 +17,6 @@ import java.util.Properties;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConnection;
 import org.sqlite.core.Codes;
 import org.sqlite.core.DB;
@@ -33,21 +32,20 @@ public final class PlainFiles {
 
     private PlainFiles() {}
 
-    /** Copies a file's committed state, including that in its write-ahead log, to where a store opens it. */
-    public static void copyForImport(Path source, Path directory) throws SQLException {
-        SQLiteConfig readOnly = new SQLiteConfig();
-        readOnly.setReadOnly(true);
-        try (SQLiteConnection original = open(source, readOnly.toProperties())) {
-            copy(original, directory.resolve(DatabaseFiles.DATA));
-        } catch (SQLException e) {
-            Path journal = Path.of(source + "-journal");
-            if (e.getErrorCode() == Codes.SQLITE_READONLY && Files.exists(journal)) {
-                throw new SQLException(
-                        journal + " holds an unfinished write, which the import must not undo. Run"
-                                + " any query on the file with sqlite3 or the old application, and retry.",
-                        e);
+    /**
+     * Copies a file's committed state to where a store opens it. The file may have a hot journal or a write-ahead log,
+     * and all of them stay unchanged.
+     */
+    public static void copyForImport(Path source, Path directory) throws IOException, SQLException {
+        Path scratch = Files.createDirectory(directory.resolve("recovery"));
+        try {
+            Path file = scratch.resolve(DatabaseFiles.DATA);
+            RecoverableCopy.write(source, file);
+            try (SQLiteConnection recovered = open(file, new Properties())) {
+                copy(recovered, directory.resolve(DatabaseFiles.DATA));
             }
-            throw e;
+        } finally {
+            deleteQuietly(scratch);
         }
     }
 
@@ -84,6 +82,21 @@ public final class PlainFiles {
             Files.move(file, target);
         } finally {
             deleteQuietly(scratch);
+        }
+    }
+
+    /** Throws SQLite's own error if an existing file is not a database. */
+    public static void requireDatabase(Path file) throws SQLException {
+        try (SQLiteConnection existing = open(file, new Properties());
+                Statement statement = existing.createStatement()) {
+            statement.execute("PRAGMA schema_version");
+        }
+    }
+
+    /** Replaces the content of a database in one transaction. */
+    public static void overwrite(Path source, Path target) throws SQLException {
+        try (SQLiteConnection complete = open(source, new Properties())) {
+            copy(complete, target);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.pando.sqlite.internal.jdbc;
 
 import dev.pando.sqlite.internal.changes.Setting;
+import dev.pando.sqlite.internal.sql.SqlRules;
 import java.lang.reflect.Method;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -152,6 +153,32 @@ public interface Backend {
 
     /** Called after {@link #transactionBegun}, for {@code BEGIN IMMEDIATE} and {@code BEGIN EXCLUSIVE}. */
     default void lockForWriting() throws SQLException {}
+
+    /** Returns whether the connection was opened read-only, which no call can change. */
+    default boolean isOpenedReadOnly() {
+        return false;
+    }
+
+    /** Returns the value of {@code PRAGMA query_only} with which a connection starts. */
+    default boolean startsQueryOnly() {
+        return false;
+    }
+
+    /** Called after an assignment of {@code PRAGMA query_only}. */
+    default void noteQueryOnly(boolean isOn) {}
+
+    /** Returns false only if SQLite would allow a write on a read-only connection, because it has nothing to do. */
+    default boolean needsWriteAccess(Compiled statement) throws SQLException {
+        return true;
+    }
+
+    /** Runs a {@link ParsedSql.Kind#COPY}. */
+    default void copy(Compiled statement, List<@Nullable Object> values) throws SQLException {
+        throw new SQLException(SqlRules.usesFiles(statement.parsed.argument()));
+    }
+
+    /** Called for a {@link ParsedSql.Kind#IGNORED}, which may be a {@link ParsedSql#tuning}. */
+    default void noteIgnored(ParsedSql statement) {}
 
     default void hintReadOnly(boolean isReadOnly) {}
 
