@@ -134,6 +134,17 @@ final class TemporaryTablesTest {
     }
 
     @Test
+    void readOnlyConnectionWritesOnlyItsTemporaryTables() throws SQLException {
+        try (Connection reader = DriverManager.getConnection(cluster.urls.get(1) + "&mode=ro")) {
+            rows(reader, "CREATE TEMP TABLE own (id)", "INSERT INTO own VALUES (2)");
+
+            failsWith("25006", () -> rows(reader, "DELETE FROM t WHERE id IN own"));
+
+            assertThat(rows(reader, "SELECT v FROM t WHERE id IN own")).isEqualTo("b");
+        }
+    }
+
+    @Test
     void writeFailsIfItsTemporaryCopyMayBeOutdated() throws SQLException {
         try (Connection deferred = DriverManager.getConnection(cluster.urls.get(1) + "&transaction_mode=DEFERRED")) {
             rows(deferred, "BEGIN", "CREATE TEMP TABLE copy AS SELECT * FROM t");

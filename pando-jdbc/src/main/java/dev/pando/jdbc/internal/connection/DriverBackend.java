@@ -70,7 +70,8 @@ final class DriverBackend implements Backend {
         OpenSnapshots snapshots = new OpenSnapshots(database, limits, this::shouldStopQuery);
         this.files = new ResultFiles(database.directory, limits);
         this.temporary = new TemporaryTables(database, limits, this::shouldStopQuery);
-        this.context = new SqlTransaction.Context(database, options, limits, snapshots, files, temporary, new DataVersion());
+        this.context =
+                new SqlTransaction.Context(database, options, limits, snapshots, files, temporary, new DataVersion());
         this.onClose = onClose;
         this.pragmas = new ConnectionPragmas(options, limits);
     }
@@ -474,7 +475,18 @@ final class DriverBackend implements Backend {
         if (!parsed.hasVerb("CREATE") && !parsed.hasVerb("DROP")) {
             return true;
         }
-        return run(current -> current.read(new WriteProbe(parsed.text()), /* locks= */ false));
+        return targetOf(parsed) != WriteProbe.Target.NOTHING;
+    }
+
+    /** SQLite allows that on a connection that was opened read-only, but not under {@code query_only}. */
+    @Override
+    public boolean mayWriteTemporary(Compiled statement) throws SQLException {
+        boolean isPossible = isOpenedReadOnly() && !pragmas.isQueryOnly() && temporary.areNeededBy(statement.parsed);
+        return isPossible && targetOf(statement.parsed) == WriteProbe.Target.TEMPORARY;
+    }
+
+    private WriteProbe.Target targetOf(ParsedSql write) throws SQLException {
+        return run(reading(new WriteProbe(write.text()), temporary.areNeededBy(write), /* locks= */ false));
     }
 
     @Override

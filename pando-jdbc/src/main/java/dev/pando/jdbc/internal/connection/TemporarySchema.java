@@ -54,29 +54,6 @@ record TemporarySchema(StatementPool pool, Backend backend) {
                 .toList();
     }
 
-    /** Returns whether a statement would change nothing but temporary objects. */
-    boolean confines(String write) throws SQLException {
-        Compiled explain = backend.compile(pool, "EXPLAIN " + write);
-        try {
-            List<@Nullable Object> nulls =
-                    Collections.<@Nullable Object>nCopies(explain.shape().parameters(), null);
-            return backend.read(() -> !writesMain(explain.open(nulls, 0)));
-        } finally {
-            pool.release(explain);
-        }
-    }
-
-    /** The instruction {@code Transaction} has the database's number in p1, and p2 is not 0 for a write. */
-    private static boolean writesMain(ResultSet program) throws SQLException {
-        boolean isFound = false;
-        while (program.next()) {
-            isFound |= program.getString("opcode").equals("Transaction")
-                    && program.getInt("p1") == 0
-                    && program.getInt("p2") != 0;
-        }
-        return isFound;
-    }
-
     /** Throws if {@link #copyTo} would lose a part of an object, or {@link #dropAll} would leave one. */
     void requireMovable() throws SQLException {
         for (Definition object : definitions()) {

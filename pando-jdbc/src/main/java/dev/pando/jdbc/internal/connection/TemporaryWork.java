@@ -102,9 +102,9 @@ final class TemporaryWork {
         }
     }
 
-    /** See {@link TemporarySchema#confines}. */
+    /** Returns whether a statement would change nothing but temporary objects. */
     boolean confines(String write) throws SQLException {
-        return read((pool, backend) -> new TemporarySchema(pool, backend).confines(write));
+        return read(new WriteProbe(write)) != WriteProbe.Target.DATABASE;
     }
 
     /** Runs a write that is {@linkplain #confines confined}, on the pinned reader. */

@@ -172,6 +172,11 @@ public interface Backend {
         return true;
     }
 
+    /** Returns whether a connection that rejects writes may run one, because it changes only temporary objects. */
+    default boolean mayWriteTemporary(Compiled statement) throws SQLException {
+        return false;
+    }
+
     /** Runs a {@link ParsedSql.Kind#COPY}. */
     default void copy(Compiled statement, List<@Nullable Object> values) throws SQLException {
         throw new SQLException(SqlRules.usesFiles(statement.parsed.argument()));

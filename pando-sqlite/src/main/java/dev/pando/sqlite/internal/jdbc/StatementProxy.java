@@ -138,10 +138,12 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
         String argument = statement.parsed.argument();
         switch (statement.parsed.kind()) {
             case INSERT, UPDATE_OR_DELETE, ANALYZE, DEFINITION -> {
-                if (connection.rejectsWrites() && !backend.needsWriteAccess(statement)) {
+                if (connection.rejectsWrites() && !backend.mayWriteTemporary(statement)) {
+                    if (backend.needsWriteAccess(statement)) {
+                        connection.requireWritable();
+                    }
                     return new Backend.Result(null, 0);
                 }
-                connection.requireWritable();
                 transaction.beforeWrite();
                 return backend.write(statement, values, connection::rollBackForStatement);
             }
