@@ -53,7 +53,10 @@ final class DriverMutants {
             Mutant.of(
                     "driver-draft-draws-new-random-numbers",
                     "A stalled transaction with random values always fails.",
-                    JDBC.edit("internal/connection/DraftAttempt", "position = 0;", "")),
+                    JDBC.edit(
+                            "internal/connection/DraftAttempt",
+                            "store = current;\nrandomBytes = null;",
+                            "store = current;")),
             Mutant.of(
                     "driver-read-needs-no-barrier",
                     "A read misses an acknowledged commit.",

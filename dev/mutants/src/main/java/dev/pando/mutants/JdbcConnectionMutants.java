@@ -23,7 +23,10 @@ final class JdbcConnectionMutants {
             Mutant.of(
                     "jdbc-shows-a-result-of-a-lost-commit",
                     "A statement that has waited for a commit ignores its rejection.",
-                    JDBC.edit("internal/connection/SqlTransaction", "if (!beneath.isDurable()) {", "if (false) {")),
+                    JDBC.edit(
+                            "internal/connection/SqlTransaction",
+                            "if (!beneath.isDurable()) {\ndraft().retract",
+                            "if (false) { draft().retract")),
             Mutant.of(
                     "jdbc-mixes-durable-states",
                     "Reads of two durable states need no confirmation.",

@@ -37,7 +37,10 @@ final class RecordedSqlMutants {
             Mutant.of(
                     "transaction-sql-failed-statement-keeps-rows",
                     "A caught OR FAIL keeps rows that are not recorded.",
-                    SQLITE.edit("internal/transactional/Recorder", "!isConflict || mayKeepRows", "!isConflict")),
+                    SQLITE.edit(
+                            "internal/transactional/Recorder",
+                            "sql.isDml() && !mayKeepRows(sql, facts)",
+                            "sql.isDml()")),
             Mutant.of(
                     "transaction-sql-rolled-back-write-is-recorded",
                     "Members apply a write that the handler rolled back.",
@@ -270,7 +273,10 @@ final class RecordedSqlMutants {
             Mutant.of(
                     "transaction-sql-statement-ignores-cancellation",
                     "A running statement outlasts the timeout.",
-                    SQLITE.edit("internal/transactional/EvaluationTransaction", "recorder.shouldInterrupt()", "false")),
+                    SQLITE.edit(
+                            "internal/transactional/EvaluationTransaction",
+                            "recorder::shouldInterrupt",
+                            "() -> false")),
             Mutant.of(
                     "transaction-sql-full-disk-halts",
                     "A full disk during an evaluation halts the leader.",

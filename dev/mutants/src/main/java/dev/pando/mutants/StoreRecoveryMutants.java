@@ -92,7 +92,10 @@ final class StoreRecoveryMutants {
             Mutant.of(
                     "edit-enters-a-draft",
                     "A JDBC transaction is submitted with overwritten bytes.",
-                    SQLITE.edit("internal/transactional/Recording", "engine.link.links.requireOwnContent();", "")),
+                    SQLITE.edit(
+                            "internal/transactional/Recording",
+                            "engine.link.links.requireOwnContent();\nsuspend();",
+                            "suspend();")),
             Mutant.of(
                     "edit-enters-an-effect",
                     "The leader proposes changes that follow from overwritten bytes.",
