@@ -33,7 +33,7 @@ final class InitialCheckpoint {
     private final ConnectionAcceptor acceptor;
     private final LocalMember member;
     private final StateMachineRunner machines;
-    /** Whether a factory has written files. Set on the state machine loop, once the factories have run. */
+    /** Whether a factory has written files that others may need. Set on the state machine loop, after the factories. */
     private volatile boolean needsCheckpoint;
 
     InitialCheckpoint(RaftNode node, NodeResources resources, ConnectionAcceptor acceptor, LocalMember member) {
@@ -116,7 +116,9 @@ final class InitialCheckpoint {
     private void startNode(Runnable afterFactories) {
         node.start();
         resources.loops().machines.execute(() -> {
-            needsCheckpoint = machines.keepInitialFiles();
+            boolean hasFiles = machines.keepInitialFiles();
+            boolean staysAlone = resources.environment().disk() instanceof ThrowawayDisk;
+            needsCheckpoint = hasFiles && !staysAlone;
             node.executeUnlessStopped(afterFactories);
         });
     }
