@@ -100,7 +100,7 @@ public final class DriverProperties {
     }
 
     /** Removes the quotes around a value. They are valid because sqlite-jdbc puts a pragma's value into SQL. */
-    private static String unquoted(String value) {
+    static String unquoted(String value) {
         return value.replaceFirst("^(['\"])(.*)\\1$", "$2");
     }
 
