@@ -3,7 +3,7 @@ package dev.pando.jdbc;
 import dev.pando.Member;
 import dev.pando.RaftOptions;
 import dev.pando.jdbc.internal.member.DriverUrl;
-import dev.pando.jdbc.internal.member.EmbeddedMember;
+import dev.pando.jdbc.internal.member.UrlDatabase;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.service.Service;
 import dev.pando.service.TransactionalStore;
@@ -24,6 +24,11 @@ import org.jspecify.annotations.Nullable;
  * The JDBC driver for URLs such as {@code jdbc:pando:./data}. The first connection starts a member in that directory,
  * and later ones share it. The database is SQLite, and its transactions are serializable across all members.
  * {@code docs/guide/jdbc.md} has the limits, and {@code docs/reference/jdbc.md} the options. Thread-safe.
+ *
+ * <p>A URL that sqlite-jdbc would keep in memory gives a throwaway database: a cluster of one without a port or fsync,
+ * in {@code java.io.tmpdir}. Its files and threads go when its last connection closes. If the JVM is killed, the next
+ * JVM that opens such a database deletes the files. {@link #database}, {@link #start} and {@link #export} need a URL
+ * that connections share, such as {@code jdbc:pando:file:test?mode=memory&cache=shared}.
  *
  * <p>Until its first write, a transaction reads only durable data. If an earlier commit of its process is still in
  * flight and changes a read's result, the read waits for that commit.
@@ -65,12 +70,16 @@ public final class PandoDriver implements Driver {
      */
     public static TransactionalStore<Connection, Connection> database(String url) {
         DriverUrl parsed = DriverUrl.parse(url, new Properties());
-        return EmbeddedMember.of(parsed).database(parsed);
+        return UrlDatabase.of(parsed).database(parsed);
     }
 
     /**
      * Starts a URL's member with further options, such as handlers or other state machines. The URL's connections then
      * share that member. Once it has stopped, they fail until this method is called again.
+     *
+     * <p>A throwaway database lasts until its member stops, and a later connection gets a new one. It takes only the
+     * state machines, {@code maxEntryBytes}, {@code maxPendingBytes} and {@code
+     * appendTimeout} from the options, so it never joins a cluster or uses a data directory.
      *
      * @param options those in the URL take precedence
      * @throws IllegalArgumentException if the URL is invalid, or the options name another data directory
@@ -78,12 +87,13 @@ public final class PandoDriver implements Driver {
      */
     public static Member start(String url, RaftOptions options) {
         DriverUrl parsed = DriverUrl.parse(url, new Properties());
-        return EmbeddedMember.of(parsed).start(parsed, Objects.requireNonNull(options, "options"));
+        return UrlDatabase.of(parsed).start(parsed, Objects.requireNonNull(options, "options"));
     }
 
     /**
      * Stops the member of a URL gracefully, if it is running. Close the connections first, because their calls fail
-     * afterwards. The next connection starts the member again, unless {@link #start} had started it.
+     * afterwards. The next connection starts the member again, unless {@link #start} had started it. A throwaway
+     * database is deleted if it is shared, and otherwise belongs to its connection.
      *
      * <p>If another thread is starting the member, this call waits for that start. To give up a start that waits for
      * its peers, interrupt that thread.
@@ -91,7 +101,7 @@ public final class PandoDriver implements Driver {
      * @throws IllegalArgumentException if the URL is invalid
      */
     public static void stop(String url) {
-        EmbeddedMember.of(DriverUrl.parse(url, new Properties())).stop();
+        UrlDatabase.of(DriverUrl.parse(url, new Properties())).stop();
     }
 
     /**
@@ -104,7 +114,7 @@ public final class PandoDriver implements Driver {
     public static void export(String url, Path file) throws SQLException {
         Objects.requireNonNull(file, "file");
         onMember(url, new Properties(), (member, parsed) -> {
-            member.openExisting(parsed).export(file, parsed.connection().busyTimeout());
+            member.export(parsed, file);
             return file;
         });
     }
@@ -123,13 +133,13 @@ public final class PandoDriver implements Driver {
     }
 
     private interface Work<T> {
-        T run(EmbeddedMember member, DriverUrl url) throws SQLException, InterruptedException;
+        T run(UrlDatabase member, DriverUrl url) throws SQLException, InterruptedException;
     }
 
     private static <T> T onMember(String url, Properties properties, Work<T> work) throws SQLException {
         try {
             DriverUrl parsed = DriverUrl.parse(url, properties);
-            return work.run(EmbeddedMember.of(parsed), parsed);
+            return work.run(UrlDatabase.of(parsed), parsed);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new SQLNonTransientConnectionException(

@@ -2,20 +2,14 @@ package dev.pando.jdbc.bank;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.jdbc.PandoDriver;
-import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.autoconfigure.jdbc.AutoConfigureTestDatabase;
 import org.springframework.boot.test.autoconfigure.orm.jpa.DataJpaTest;
 import org.springframework.boot.test.autoconfigure.orm.jpa.TestEntityManager;
 import org.springframework.test.annotation.DirtiesContext;
-import org.springframework.test.context.DynamicPropertyRegistry;
-import org.springframework.test.context.DynamicPropertySource;
 
 /** Uses Spring Boot's slice for JPA with the annotations that it needs on plain SQLite. */
 @Tag("real-clock")
@@ -23,6 +17,7 @@ import org.springframework.test.context.DynamicPropertySource;
 @DataJpaTest(
         showSql = false,
         properties = {
+            "spring.datasource.url=jdbc:pando:file:slice?mode=memory&cache=shared",
             "spring.flyway.locations=classpath:db/first",
             "spring.liquibase.enabled=false",
             "logging.level.root=off",
@@ -31,24 +26,11 @@ import org.springframework.test.context.DynamicPropertySource;
 @AutoConfigureTestDatabase(replace = AutoConfigureTestDatabase.Replace.NONE)
 @DirtiesContext
 final class SliceTest {
-    @TempDir
-    static Path dir;
-
     @Autowired
     TestEntityManager entities;
 
     @Autowired
     Accounts accounts;
-
-    @DynamicPropertySource
-    static void chooseUrl(DynamicPropertyRegistry properties) {
-        properties.add("spring.datasource.url", () -> "jdbc:pando:" + dir);
-    }
-
-    @AfterAll
-    static void stop() {
-        PandoDriver.stop("jdbc:pando:" + dir);
-    }
 
     /** The second run would violate the unique owner if the first were committed. */
     @RepeatedTest(2)

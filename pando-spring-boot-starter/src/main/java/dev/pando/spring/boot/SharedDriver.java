@@ -3,7 +3,7 @@ package dev.pando.spring.boot;
 import dev.pando.Member;
 import dev.pando.RaftOptions;
 import dev.pando.jdbc.internal.member.DriverUrl;
-import dev.pando.jdbc.internal.member.EmbeddedMember;
+import dev.pando.jdbc.internal.member.UrlDatabase;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
@@ -27,10 +27,10 @@ record SharedDriver(String url) {
             placement.put("listen", properties.listen());
         }
         DriverUrl parsed = DriverUrl.parse(url, new Properties());
-        return EmbeddedMember.of(parsed).startForFramework(parsed, options, placement);
+        return UrlDatabase.of(parsed).startForFramework(parsed, options, placement);
     }
 
     void stop() {
-        EmbeddedMember.of(DriverUrl.parse(url, new Properties())).stopAndDisown();
+        UrlDatabase.of(DriverUrl.parse(url, new Properties())).stopAndDisown();
     }
 }

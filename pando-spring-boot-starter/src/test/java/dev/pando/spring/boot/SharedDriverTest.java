@@ -79,6 +79,21 @@ final class SharedDriverTest {
     }
 
     @Test
+    void throwawayDatabaseEndsWithItsContextAndIgnoresTheClustersProperties() {
+        String url = "--spring.datasource.url=jdbc:pando:file:starter?mode=memory&cache=shared";
+        for (int run = 0; run < 2; run++) {
+            try (ConfigurableApplicationContext context = application(
+                            "pando.found=true", "pando.listen=" + ports.address(), "pando.data-dir=" + dir)
+                    .sources(Commands.class)
+                    .run(url)) {
+                assertThat(context.getBean(ServiceClient.class).submit(new Clear()))
+                        .isEqualTo(1);
+            }
+        }
+        assertThat(dir).isEmptyDirectory();
+    }
+
+    @Test
     void startersPropertiesConfigureTheDriversMemberAndItsConsole() throws Exception {
         String address = ports.address();
         try (ConfigurableApplicationContext context = application(

@@ -93,7 +93,7 @@ public final class MemberDatabase {
             DatabaseOptions options,
             int maxEntryBytes,
             Duration lease) {
-        this(member, directory, stores, options, maxEntryBytes, lease, new RealEnvironment());
+        this(member, directory, stores, options, maxEntryBytes, lease, new RealEnvironment(member.closed()));
     }
 
     public MemberDatabase(
@@ -306,6 +306,11 @@ public final class MemberDatabase {
     }
 
     public Connection connect(ConnectionOptions connection) throws SQLException {
+        return connect(connection, () -> {});
+    }
+
+    /** @param onClose runs last when the connection closes */
+    public Connection connect(ConnectionOptions connection, Runnable onClose) throws SQLException {
         TrackingConnection own =
                 new TrackingConnection(":memory:", options.newConfig(Map.of()).toProperties());
         try (Statement statement = own.createStatement()) {
@@ -315,15 +320,16 @@ public final class MemberDatabase {
         synchronized (this) {
             openConnections++;
         }
-        return Connections.openAlone(new DriverBackend(this, connection, () -> closed(own)), pool);
+        return Connections.openAlone(new DriverBackend(this, connection, () -> closed(own, onClose)), pool);
     }
 
-    private void closed(TrackingConnection own) {
+    private void closed(TrackingConnection own, Runnable onClose) {
         Link.closeQuietly(own);
         synchronized (this) {
             openConnections--;
             notifyAll();
         }
+        onClose.run();
     }
 
     /** Waits until the application has closed all connections, or the timeout has passed. */

@@ -1,6 +1,8 @@
 package dev.pando.jdbc.internal.connection;
 
 import java.security.SecureRandom;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -9,6 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 /** The JVM's clocks and threads. The timer's thread ends once it has no task, so nothing needs closing. Thread-safe. */
 final class RealEnvironment implements DriverEnvironment {
     private static final long TIMER_IDLE_SECONDS = 1;
+    private static final long STOPPED_TIMER_IDLE_MS = 10;
 
     private final long startNanos = System.nanoTime();
     private final SecureRandom random = new SecureRandom();
@@ -18,9 +21,20 @@ final class RealEnvironment implements DriverEnvironment {
         return thread;
     });
 
-    RealEnvironment() {
+    /** @param memberClosed completes when the member has stopped */
+    RealEnvironment(CompletableFuture<?> memberClosed) {
         timer.setKeepAliveTime(TIMER_IDLE_SECONDS, TimeUnit.SECONDS);
         timer.allowCoreThreadTimeOut(true);
+        CompletableFuture<?> unused = memberClosed.whenCompleteAsync((done, failure) -> windDown(), timer);
+    }
+
+    /** Lets the timer's thread end with the member. The tasks run early, because a caller may be waiting for one. */
+    private void windDown() {
+        timer.setKeepAliveTime(STOPPED_TIMER_IDLE_MS, TimeUnit.MILLISECONDS);
+        for (Runnable task : List.copyOf(timer.getQueue())) {
+            timer.remove(task);
+            task.run();
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.pando.jdbc.internal.member;
 
 import dev.pando.Consistency;
+import dev.pando.RaftOptions;
 import dev.pando.jdbc.internal.connection.ConnectionOptions;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import dev.pando.sqlite.internal.connection.DriverProperties;
@@ -8,8 +9,11 @@ import dev.pando.sqlite.internal.connection.UrlParameters;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
@@ -21,7 +25,7 @@ import java.util.regex.Pattern;
  *
  * @param member the options of the member, by name. All URLs of one directory must have the same ones
  */
-public record DriverUrl(Path directory, Map<String, String> member, ConnectionOptions connection) {
+public record DriverUrl(Location location, Map<String, String> member, ConnectionOptions connection) {
     public static final String PREFIX = "jdbc:pando:";
 
     /** The form that the metadata reports. jOOQ has no extension point, and chooses its dialect by this word. */
@@ -35,36 +39,74 @@ public record DriverUrl(Path directory, Map<String, String> member, ConnectionOp
     /** Longer than a lease and an election together, unlike sqlite-jdbc's default. */
     private static final String DEFAULT_BUSY_TIMEOUT_MS = "30000";
 
-    private static final String MEMBER_OPTION = "(?:" + String.join("|", MemberOptions.NAMES) + ")";
-
-    /** Finds an option that has become a part of the directory's name. */
-    private static final Pattern MISPLACED_OPTION =
-            Pattern.compile("[;&,:#\\s][\\w.-]+=|/" + MEMBER_OPTION + "=|[;&]" + MEMBER_OPTION + "\\s*(?=[;&]|$)");
-
     /** Spring leaves a placeholder in a URL if it has no value for it. */
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}]*}");
+
+    /** Where a URL's database is. */
+    public sealed interface Location permits Directory, MemoryName {}
+
+    private record Directory(Path path) implements Location {}
+
+    /** @throws IllegalStateException if the URL names a throwaway database */
+    public Path directory() {
+        if (location instanceof Directory(Path path)) {
+            return path;
+        }
+        throw new IllegalStateException("The URL of a throwaway database names no directory.");
+    }
+
+    /** Returns a URL with the same options for a member in this directory. */
+    DriverUrl in(Path directory) {
+        return new DriverUrl(new Directory(directory), member, connection);
+    }
 
     /** Returns the options of the store, and of the handlers of declared commands. */
     public DatabaseOptions database() {
         return connection.sql();
     }
 
-    /** Returns whether another URL of the same directory can share this one's member. */
-    boolean sharesMemberWith(DriverUrl other) {
-        return member.equals(other.member)
-                && database().dates().equals(other.database().dates());
+    /**
+     * Returns the names of the options that keep another URL of the same database from sharing this one's member.
+     *
+     * @param base has the values of the member's options that a URL omits
+     */
+    List<String> differencesFrom(DriverUrl other, RaftOptions base) {
+        List<String> names = new ArrayList<>(MemberSettings.differences(member, other.member, base));
+        if (!database().dates().equals(other.database().dates())) {
+            names.add("the date settings");
+        }
+        return names;
     }
 
     /** @throws IllegalArgumentException naming an option that is unknown or invalid */
     public static DriverUrl parse(String url, Properties given) {
         String rest = withoutPrefix(url);
-        Path directory = directoryOf(rest.split("\\?", 2)[0].strip());
-        Map<String, String> options = UrlParameters.of(rest);
-        UrlParameters.addAll(given, options);
+        String path = rest.split("\\?", 2)[0].strip();
+        Map<String, String> parameters = UrlParameters.of(rest, DriverUrl::valueOf);
+        Map<String, String> options = new TreeMap<>(parameters);
+        UrlParameters.addAll(given, options, DriverUrl::valueOf);
+        Optional<MemoryName> memory = MemoryName.parse(path, parameters, options);
+        Location location = memory.isPresent() ? memory.get() : new Directory(UrlDirectory.parse(path));
         options.forEach(DriverUrl::requireUnit);
 
         Map<String, String> member = removeMemberOptions(options);
-        return new DriverUrl(directory, member, connectionOptionsOf(LONG_PREFIX + rest, options));
+        if (memory.isPresent()) {
+            MemoryName.removeOwn(options);
+            ThrowawayDatabase.requireSupported(member.keySet());
+        }
+        return new DriverUrl(location, member, connectionOptionsOf(LONG_PREFIX + rest, options));
+    }
+
+    /** Returns an object that is equal for all spellings of an option's value. */
+    private static Object valueOf(String name, String text) {
+        return switch (name) {
+            case BUSY_TIMEOUT -> busyTimeoutOf(text);
+            case STATEMENT_TIMEOUT -> MemberOptions.durationOf(name, text);
+            default ->
+                MemberOptions.NAMES.contains(name)
+                        ? MemberSettings.valueOf(name, text)
+                        : UrlParameters.valueOf(name, text);
+        };
     }
 
     private static String withoutPrefix(String url) {
@@ -96,25 +138,6 @@ public record DriverUrl(Path directory, Map<String, String> member, ConnectionOp
         properties.keySet().removeAll(Set.of(BUSY_TIMEOUT, STATEMENT_TIMEOUT, CONSISTENCY));
         DatabaseOptions defaults = DatabaseOptions.DEFAULT.withForeignKeys(false); // as in sqlite-jdbc
         return DriverProperties.apply(properties, defaults);
-    }
-
-    /** A mistake here would start an empty database in another directory. */
-    private static Path directoryOf(String path) {
-        if (path.isEmpty() || path.matches("(:memory:|:resource:|file:|//).*")) {
-            throw new IllegalArgumentException(
-                    "The URL must name the member's data directory, as in " + PREFIX + "./data.");
-        }
-        if (path.startsWith("~/")) {
-            throw new IllegalArgumentException(
-                    "The URL's directory " + path + " begins with ~, which only a shell expands. Write its full path.");
-        }
-        Matcher option = MISPLACED_OPTION.matcher(path);
-        if (option.find()) {
-            throw new IllegalArgumentException("The URL's directory contains '" + option.group() + "'. Options must"
-                    + " follow the directory after a question mark, as in " + PREFIX
-                    + "./data?lease=5s&consistency=local.");
-        }
-        return Path.of(path).toAbsolutePath().normalize();
     }
 
     /** A time that was meant in seconds must not pass as milliseconds. */

@@ -9,12 +9,14 @@ import dev.pando.jdbc.internal.connection.MemberDatabase;
 import dev.pando.jdbc.internal.store.DriverProvider;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.DriverStore;
+import dev.pando.runtime.bootstrap.ThrowawayDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * class therefore stops the member as soon as it has no connection, and a later connection starts it again. The JVM then
  * ends with that member running, which loses nothing.
  */
-public final class EmbeddedMember {
+public final class EmbeddedMember implements UrlDatabase {
     private static final Logger log = LoggerFactory.getLogger(EmbeddedMember.class);
 
     /** How long the JVM's shutdown waits for a pool to close its connections. */
@@ -73,15 +75,30 @@ public final class EmbeddedMember {
     /** @param defaults values for the member's options that the URL does not have, by their names in a URL */
     private record Launch(Starter starter, DriverUrl url, RaftOptions options, Map<String, String> defaults) {}
 
-    private record Running(Launch launch, Member member, MemberDatabase database, Thread shutdownHook) {}
+    private record Running(
+            Launch launch, Path resolvedDirectory, Member member, MemberDatabase database, Thread shutdownHook) {}
 
-    private EmbeddedMember() {}
+    EmbeddedMember() {}
 
+    /** A symbolic link gives a directory a second path, which must reach the member that runs under the first. */
     public static EmbeddedMember of(DriverUrl url) {
-        return BY_DIRECTORY.computeIfAbsent(url.directory(), directory -> new EmbeddedMember());
+        EmbeddedMember named = BY_DIRECTORY.computeIfAbsent(url.directory(), directory -> new EmbeddedMember());
+        if (named.running != null) {
+            return named;
+        }
+        Path resolved = MemberSettings.resolved(url.directory());
+        return BY_DIRECTORY.values().stream()
+                .filter(other -> other.runsIn(resolved))
+                .findAny()
+                .orElse(named);
     }
 
-    /** Returns the declaration of the store that this member's connections use. */
+    private boolean runsIn(Path resolved) {
+        Running current = running;
+        return current != null && current.resolvedDirectory.equals(resolved);
+    }
+
+    @Override
     public DriverProvider database(DriverUrl url) {
         return new DriverProvider(DriverService.SERVICE, url.database(), this::onOpen, this::committedLevel);
     }
@@ -102,10 +119,15 @@ public final class EmbeddedMember {
     }
 
     /** Opens a connection. The JVM's shutdown cannot stop the member between its start and that connection. */
+    @Override
     public Connection connect(DriverUrl url) throws InterruptedException, SQLException {
+        return connect(url, () -> {});
+    }
+
+    Connection connect(DriverUrl url, Runnable onClose) throws InterruptedException, SQLException {
         mutex.lockInterruptibly();
         try {
-            Connection connection = open(url).connect(url.connection());
+            Connection connection = open(url).connect(url.connection(), onClose);
             connects.incrementAndGet();
             return connection;
         } finally {
@@ -134,32 +156,30 @@ public final class EmbeddedMember {
             mutex.unlock();
         }
         DriverUrl first = current.launch.url;
-        if (!first.sharesMemberWith(url)) {
-            throw new IllegalArgumentException("The member in " + url.directory() + " already runs with other options."
-                    + " Use the same ones as in " + first.connection().url()
+        List<String> differences = first.differencesFrom(url, current.launch.options);
+        if (!differences.isEmpty()) {
+            throw new IllegalArgumentException("The member in " + url.directory() + " already runs with other options: "
+                    + String.join(", ", differences) + ". Use the same ones as in "
+                    + first.connection().url()
                     + ", or call PandoDriver.stop() first.");
         }
         return current.database;
     }
 
-    /** Like {@link #open}, but never creates a member. */
-    public MemberDatabase openExisting(DriverUrl url) throws InterruptedException {
+    @Override
+    public void export(DriverUrl url, Path file) throws InterruptedException, SQLException {
         if (!MemberOptions.holdsMember(url.directory())) {
             throw new IllegalArgumentException("The directory " + url.directory() + " has no member's data.");
         }
-        return open(url);
+        open(url).export(file, url.connection().busyTimeout());
     }
 
-    /** Starts the member with the application's own options. */
+    @Override
     public Member start(DriverUrl url, RaftOptions own) {
         return start(new Launch(Starter.APPLICATION, url, own, Map.of()));
     }
 
-    /**
-     * Starts the member for a framework, which must also {@linkplain #stopAndDisown stop} it.
-     *
-     * @param defaults the framework's properties, with the names of the URL's options
-     */
+    @Override
     public Member startForFramework(DriverUrl url, RaftOptions own, Map<String, String> defaults) {
         return start(new Launch(Starter.FRAMEWORK, url, own, defaults));
     }
@@ -199,7 +219,7 @@ public final class EmbeddedMember {
                     + " that ran in it. Check that its disk is mounted, and that it was not moved. To start without"
                     + " that data, call PandoDriver.stop() first, or restart the application.");
         }
-        if (!hasData) {
+        if (!hasData && !(launch.options.disk() instanceof ThrowawayDisk)) {
             log.info("The directory {} has no data yet, so a new member starts in it.", url.directory());
         }
         AtomicReference<@Nullable DriverStore> ofRun = new AtomicReference<>();
@@ -210,7 +230,8 @@ public final class EmbeddedMember {
         MemberOptions options = new MemberOptions(values);
         Duration lease = options.lease();
         RaftOptions raft = withService(options.applyTo(launch.options, url.directory()), url);
-        Supplier<Member> start = () -> options.start(raft, url.directory());
+        MissingDirectories missing = MissingDirectories.of(url.directory());
+        Supplier<Member> start = () -> missing.removeIfFails(() -> options.start(raft, url.directory()));
         Member member = isExiting() ? start.get() : ShutdownInterrupt.during(start);
         try {
             member.awaitReady(raft.joinTimeout());
@@ -222,7 +243,7 @@ public final class EmbeddedMember {
             if (launch.starter != Starter.FRAMEWORK) {
                 addHook(hook);
             }
-            Running started = new Running(launch, member, database, hook);
+            Running started = new Running(launch, MemberSettings.resolved(url.directory()), member, database, hook);
             isOwned = launch.starter != Starter.CONNECTION;
             expectsData = true;
             stoppedAtExit = null;
@@ -287,7 +308,7 @@ public final class EmbeddedMember {
         }
     }
 
-    /** Stops a member whose framework has closed its connections. A later connection may then start a plain one. */
+    @Override
     public void stopAndDisown() {
         mutex.lock();
         try {
@@ -298,6 +319,7 @@ public final class EmbeddedMember {
         }
     }
 
+    @Override
     public void stop() {
         mutex.lock();
         try {
@@ -319,6 +341,7 @@ public final class EmbeddedMember {
             }
         } finally {
             running = null;
+            store = new AtomicReference<>(); // frees the closed store
         }
     }
 

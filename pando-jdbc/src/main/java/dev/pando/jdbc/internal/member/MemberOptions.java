@@ -52,6 +52,8 @@ final class MemberOptions {
                     "allow-no-policy",
                     (options, name, value) -> isOn(name, value) ? options.allowNoPolicy() : options));
 
+    static final String DEFAULT_LEASE = "5s";
+
     private static final String TLS_DIR = "tls-dir";
     private static final List<String> TLS_FILES = List.of("tls-cert", "tls-key", "tls-ca");
 
@@ -73,7 +75,7 @@ final class MemberOptions {
     }
 
     Duration lease() {
-        Duration lease = durationOf("lease", values.getOrDefault("lease", "5s"));
+        Duration lease = durationOf("lease", values.getOrDefault("lease", DEFAULT_LEASE));
         if (lease.toMillis() == 0) {
             throw new IllegalArgumentException("The option lease must be positive, and at least 1ms.");
         }
@@ -82,7 +84,7 @@ final class MemberOptions {
 
     RaftOptions applyTo(RaftOptions given, Path directory) {
         Path stated = given.dataDir();
-        if (stated != null && !stated.toAbsolutePath().normalize().equals(directory)) {
+        if (stated != null && !MemberSettings.resolved(stated).equals(MemberSettings.resolved(directory))) {
             throw new IllegalArgumentException("The URL names the data directory " + directory + ", but the member's"
                     + " options name " + stated + ". Remove the option, or use the same directory in both.");
         }
@@ -257,7 +259,7 @@ final class MemberOptions {
         return Arrays.stream(addresses.split(",", -1)).map(String::strip).toList();
     }
 
-    private static boolean isOn(String name, String value) {
+    static boolean isOn(String name, String value) {
         if (!value.isEmpty() && !value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
             throw new IllegalArgumentException(
                     "The option " + name + " must be true or false, but is '" + value + "'.");

@@ -1,6 +1,7 @@
 package dev.pando.jdbc.internal.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Raft;
@@ -12,6 +13,7 @@ import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.sqlite.SQLiteConfig;
 
 final class DriverUrlTest {
@@ -47,6 +49,25 @@ final class DriverUrlTest {
             data?election-timeout=500                | election-timeout needs a unit
             data?join-timeout=60                     | join-timeout needs a unit
             data?mode=memory                         | mode is not supported
+            data?mode=memory&cache=shared            | jdbc:pando:file:test?mode=memory&cache=shared
+            jdbc:sqlite:app.db                       | Write jdbc:pando:./data?import=app.db to start
+            jdbc:pando:./other                       | Write jdbc:pando:./other.
+            jdbc:sqlite::memory:                     | write jdbc:pando::memory:
+            jdbc:postgresql://localhost/app          | as in jdbc:pando:./data
+            tcp://localhost                          | as in jdbc:pando:./data
+            //localhost:10240                        | as in jdbc:pando:./data
+            localhost:10240                          | jdbc:pando:./data?listen=localhost:10240&found=true
+            [::1]:10240/app                          | jdbc:pando:./data?listen=[::1]:10240&found=true
+            host1:10240,host2:10240                  | jdbc:pando:./data?peers=host1:10240,host2:10240
+            file:///srv/app.db?cache=shared          | jdbc:pando:./data?import=/srv/app.db to start
+            file:                                    | Write jdbc:pando:./data.
+            ?foreign_keys=on                         | as in jdbc:pando:./data
+            :memory                                  | write jdbc:pando::memory:
+            memory:                                  | write jdbc:pando::memory:
+            mem:test                                 | write jdbc:pando::memory:
+            :memory:?cache=shared                    | Write jdbc:pando:file::memory:?cache=shared
+            :memory:?peers=a,b&lease=1s              | Remove peers from
+            file:a?mode=memory&import=old.db         | Remove import from
             data?secure_delete=on                    | secure_delete is not supported
             """)
     void mistakeIsRejectedByName(String rest, String message) {
@@ -96,10 +117,67 @@ final class DriverUrlTest {
         assertThat(url.database().enforcesForeignKeys()).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"app.db", "C:/data", "./localhost:10240", "/mnt/a:1", "memory", "2030-01-01T10:00:00"})
+    void unusualDirectoryIsAccepted(String path) {
+        assertThat(parse(path, new Properties()).directory())
+                .isEqualTo(Path.of(path).toAbsolutePath().normalize());
+    }
+
     @Test
     void statedDefaultsShareAMemberWithOmittedOnes() {
         DriverUrl stated = parse("data", new SQLiteConfig().toProperties());
 
-        assertThat(stated.sharesMemberWith(parse("data", new Properties()))).isTrue();
+        assertThat(stated.differencesFrom(parse("data", new Properties()), Raft.options()))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            lease=5s                         | lease=5000ms                   |
+            lease=5s&found=false&priority=0  | insecure=FALSE                 |
+            election-timeout=1s              | max-entry-size=1024KiB         |
+            found=TRUE&listen=LocalHost:1    | found&listen=localhost:1       |
+            peers=a,b:10240                  | peers=B, a:10240               |
+            tls-dir=tls                      | tls-dir=./other/../tls/        |
+            lease=6s                         | found=true                     | found lease
+            peers=a,b                        | peers=a,c                      | peers
+            tls-dir=tls                      | tls-dir=TLS                    | tls-dir
+            date_class=text                  | lease=5s                       | the date settings
+            """)
+    void membersOptionsAreComparedByMeaning(String first, String second, String differences) {
+        DriverUrl running = parse("data?" + first, new Properties());
+        DriverUrl later = parse("data?" + second, new Properties());
+
+        assertThat(String.join(" ", running.differencesFrom(later, Raft.options())))
+                .isEqualTo(differences == null ? "" : differences);
+    }
+
+    @Test
+    void omittedOptionHasTheValueWithWhichTheApplicationStartedTheMember() {
+        RaftOptions own = Raft.options().electionTimeout(Duration.ofSeconds(2));
+        DriverUrl bare = parse("data", new Properties());
+
+        assertThat(bare.differencesFrom(parse("data?election-timeout=2s", new Properties()), own))
+                .isEmpty();
+        assertThat(bare.differencesFrom(parse("data?election-timeout=1s", new Properties()), own))
+                .containsExactly("election-timeout");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "lease, 5s, 5000ms",
+        "busy_timeout, 3s, 3000",
+        "foreign_keys, 1, true",
+        "synchronous, 1, NORMAL",
+        "transaction_mode, immediate, IMMEDIATE",
+        "date_precision, seconds, SECONDS",
+        "import, old.db, ./old.db"
+    })
+    void propertyMayRepeatTheUrlInAnotherSpelling(String name, String inUrl, String inProperty) {
+        Properties properties = new Properties();
+        properties.setProperty(name, inProperty);
+
+        assertThatCode(() -> parse("data?" + name + "=" + inUrl, properties)).doesNotThrowAnyException();
     }
 }
