@@ -272,6 +272,15 @@ public final class Sqlite
         return with(options.with(options.extensions().withCollation(name, order)));
     }
 
+    /**
+     * Like {@link #collation(String, Comparator)}, for a class that was written for sqlite-jdbc.
+     *
+     * @param factory returns an instance for each connection, such as {@code UnicodeOrder::new}
+     */
+    public Sqlite collation(String name, Supplier<? extends org.sqlite.Collation> factory) {
+        return with(options.with(options.extensions().withCollation(name, factory)));
+    }
+
     private Sqlite with(DatabaseOptions changed) {
         return new Sqlite(numbered, files, lastImported, changed, statesForeignKeys);
     }

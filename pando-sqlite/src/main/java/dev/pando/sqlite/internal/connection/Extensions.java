@@ -2,18 +2,20 @@ package dev.pando.sqlite.internal.connection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.sqlite.Collation;
 import org.sqlite.Function;
 
 /** The SQL functions and collations of an application, by their names in lower case. Immutable. */
-public record Extensions(Map<String, Declared> functions, Map<String, Comparator<String>> collations) {
+public record Extensions(Map<String, Declared> functions, Map<String, Order> collations) {
     public static final Extensions NONE = new Extensions(Map.of(), Map.of());
 
     /** SQLite's limit. */
@@ -40,7 +42,30 @@ public record Extensions(Map<String, Declared> functions, Map<String, Comparator
     }
 
     public Extensions withCollation(String name, Comparator<String> order) {
-        return new Extensions(functions, with(collations, name, Objects.requireNonNull(order, "order")));
+        return new Extensions(functions, with(collations, name, new Order.Shared(order)));
+    }
+
+    public Extensions withCollation(String name, Supplier<? extends Collation> factory) {
+        Order order = new Order.OfCollation(factory);
+        Comparator<String> unused = order.forConnection(); // a bad factory must fail here, and not in a member
+        return new Extensions(functions, with(collations, name, order));
+    }
+
+    /** Returns the declarations of both. Where they have the same name, the later one replaces this one's. */
+    public Extensions and(Extensions later) {
+        return new Extensions(merge(functions, later.functions), merge(collations, later.collations));
+    }
+
+    private static <T> Map<String, T> merge(Map<String, T> earlier, Map<String, T> later) {
+        Map<String, T> all = new TreeMap<>(earlier);
+        all.putAll(later);
+        return Collections.unmodifiableMap(all);
+    }
+
+    /** Returns whether a function of this name is declared, and may give another result for the same arguments. */
+    public boolean isVolatile(String name) {
+        Declared declared = functions.get(lowerCase(name));
+        return declared != null && !declared.isDeterministic;
     }
 
     private static <T> Map<String, T> with(Map<String, T> declared, String name, T value) {
@@ -52,9 +77,7 @@ public record Extensions(Map<String, Declared> functions, Map<String, Comparator
             throw new IllegalArgumentException(name + " is already declared. One function receives all calls of its"
                     + " name, and can count their arguments with args().");
         }
-        Map<String, T> more = new TreeMap<>(declared);
-        more.put(key, value);
-        return Collections.unmodifiableMap(more);
+        return merge(declared, Map.of(key, value));
     }
 
     /** SQLite ignores the case of ASCII letters only. */
@@ -66,30 +89,39 @@ public record Extensions(Map<String, Declared> functions, Map<String, Comparator
 
     public void defineOn(Link link) {
         try {
-            for (Map.Entry<String, Declared> function : functions.entrySet()) {
-                Declared declared = function.getValue();
-                int flags = declared.isDeterministic ? Function.FLAG_DETERMINISTIC : 0;
-                Function instance = declared.factory.get();
-                Function.create(link.connection, function.getKey(), instance, SqlFunction.ANY_ARGUMENTS, flags);
-            }
-            for (Map.Entry<String, Comparator<String>> collation : collations.entrySet()) {
-                String name = collation.getKey();
-                Collation.create(link.connection, name, collationOf(link, name, collation.getValue()));
-            }
+            defineOn(link.connection, link::collationFailed);
         } catch (SQLException e) {
             throw link.links.failure(e);
         }
     }
 
-    /** SQLite cannot fail a comparison, so the {@link Link} keeps an exception until the statement returns. */
-    private static Collation collationOf(Link link, String name, Comparator<String> order) {
+    /**
+     * @param onCollationFailure receives the name of a collation, and what it has thrown. SQLite cannot fail a
+     *     comparison, so the caller must fail the statement once that returns
+     */
+    public void defineOn(Connection connection, BiConsumer<String, Throwable> onCollationFailure) throws SQLException {
+        for (Map.Entry<String, Declared> function : functions.entrySet()) {
+            Declared declared = function.getValue();
+            int flags = declared.isDeterministic ? Function.FLAG_DETERMINISTIC : 0;
+            Function instance = declared.factory.get();
+            Function.create(connection, function.getKey(), instance, SqlFunction.ANY_ARGUMENTS, flags);
+        }
+        for (Map.Entry<String, Order> collation : collations.entrySet()) {
+            String name = collation.getKey();
+            Comparator<String> order = collation.getValue().forConnection();
+            Collation.create(connection, name, collationOf(name, order, onCollationFailure));
+        }
+    }
+
+    private static Collation collationOf(
+            String name, Comparator<String> order, BiConsumer<String, Throwable> onFailure) {
         return new Collation() {
             @Override
             protected int xCompare(String one, String other) {
                 try {
                     return order.compare(one, other);
                 } catch (Throwable thrown) {
-                    link.collationFailed(name, thrown);
+                    onFailure.accept(name, thrown);
                     return one.compareTo(other);
                 }
             }

@@ -118,6 +118,10 @@ public final class Links implements AutoCloseable {
         return open(location, config);
     }
 
+    public Extensions extensions() {
+        return options.extensions();
+    }
+
     private Link extended(Link link) {
         return link.setUp(options.extensions()::defineOn);
     }

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.sqlite.Collation;
 import org.sqlite.SQLiteConfig;
 
 /** Tests the driver's properties, and an application's functions and collations. */
@@ -82,6 +83,24 @@ final class ApplicationSettingsTest {
             pair.replicate();
 
             assertThat(RecordedPair.read(pair.leader, select)).isEqualTo(select.run(plain));
+        }
+    }
+
+    @Test
+    void collationOfSqliteJdbcOrdersAWrite() throws Exception {
+        Sqlite declared = Sqlite.schema("").collation("reverse", () -> new Collation() {
+            @Override
+            protected int xCompare(String one, String other) {
+                return other.compareTo(one);
+            }
+        });
+        DatabaseOptions options = SqlFunctions.optionsOf(declared);
+        try (RecordedPair pair = new RecordedPair(dir, "CREATE TABLE t (v)", options, /* protocolLevel= */ 6)) {
+            pair.evaluate(db -> db.createStatement().execute("INSERT INTO t VALUES ('b' < 'a' COLLATE reverse)"));
+            pair.replicate();
+
+            String stored = RecordedPair.read(pair.leader, db -> TestStore.rows(db, "SELECT v FROM t"));
+            assertThat(stored).isEqualTo("1");
         }
     }
 
