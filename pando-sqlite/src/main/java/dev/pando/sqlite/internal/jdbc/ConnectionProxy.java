@@ -25,6 +25,9 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
     /** The statements and metadata results that close with this connection. */
     final Set<JdbcProxy<?>> children = new LinkedHashSet<>();
 
+    /** The connection that the application holds: the proxy, or a {@link DriverConnection} around it. */
+    Connection exposed = proxy;
+
     private final boolean survivesClose;
     private boolean isAutoCommit = true;
     private volatile boolean isClosed;
@@ -263,7 +266,7 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
             if (method.getName().equals("getURL") && connections.backend.url() != null) {
                 return connections.backend.url();
             }
-            return method.getReturnType() == Connection.class ? proxy : forward(target, method, arguments);
+            return method.getReturnType() == Connection.class ? exposed : forward(target, method, arguments);
         });
     }
 

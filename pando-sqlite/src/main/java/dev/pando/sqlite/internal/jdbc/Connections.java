@@ -50,11 +50,12 @@ public final class Connections {
     }
 
     /** Returns a connection that belongs to no handler, and that any thread may use until it is closed. */
-    public static Connection openAlone(Backend backend, StatementPool pool) {
+    public static Connection openAlone(Backend backend, StatementPool pool) throws SQLException {
         Connections connections = new Connections(backend, pool, new ReentrantLock());
         ConnectionProxy connection = new ConnectionProxy(connections, /* survivesClose= */ false);
         connections.alone = connection;
-        return connection.proxy;
+        connection.exposed = new DriverConnection(connection.proxy);
+        return connection.exposed;
     }
 
     /**

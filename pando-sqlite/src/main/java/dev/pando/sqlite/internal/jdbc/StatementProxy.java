@@ -65,7 +65,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
             case "getUpdateCount" -> Integer.valueOf((int) updateCount);
             case "getLargeUpdateCount" -> Long.valueOf(updateCount);
             case "getGeneratedKeys" -> generatedKeys();
-            case "getConnection" -> connection.proxy;
+            case "getConnection" -> connection.exposed;
             case "getMoreResults" -> {
                 clearResult();
                 yield false;
