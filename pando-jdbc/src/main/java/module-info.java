@@ -8,6 +8,7 @@ module dev.pando.jdbc {
     requires static transitive org.jspecify;
     requires transitive java.sql;
     requires transitive dev.pando.service;
+    requires transitive org.xerial.sqlitejdbc;
     requires dev.pando.core;
     requires dev.pando.sqlite;
     requires org.slf4j;

@@ -4,9 +4,11 @@ import dev.pando.Member;
 import dev.pando.RaftOptions;
 import dev.pando.jdbc.internal.member.DriverUrl;
 import dev.pando.jdbc.internal.member.EmbeddedMember;
+import dev.pando.jdbc.internal.store.DeclaredExtensions;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.service.Service;
 import dev.pando.service.TransactionalStore;
+import dev.pando.sqlite.internal.connection.Extensions;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Driver;
@@ -15,10 +17,14 @@ import java.sql.DriverPropertyInfo;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLNonTransientConnectionException;
+import java.util.Comparator;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.function.Supplier;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.Collation;
+import org.sqlite.Function;
 
 /**
  * The JDBC driver for URLs such as {@code jdbc:pando:./data}. The first connection starts a member in that directory,
@@ -46,6 +52,58 @@ public final class PandoDriver implements Driver {
 
     /** Creates a driver. {@link DriverManager} finds one by itself. */
     public PandoDriver() {}
+
+    /**
+     * Declares an SQL function for every database of this driver, with any number of arguments. Call this before the
+     * first connection, as in a static initializer of the main class. Deploy it to all members before any SQL calls it.
+     *
+     * <p>The function may read the clock or generate random values: in a write, only the transaction's own member calls
+     * it, and sends the results to the others. An aggregate or window function runs on every member instead. A
+     * transaction may run a statement again, so a function must have no side effects.
+     *
+     * <p>Repeating a declaration with the same arguments changes nothing, and is allowed at any time. Another factory
+     * of the same class replaces the earlier one.
+     *
+     * @param factory returns a new instance for each call, such as {@code Uuid4::new}
+     * @throws IllegalStateException if a member is running, and so would lack the declaration
+     * @throws IllegalArgumentException if another class has the name, or the factory returns one instance twice
+     */
+    public static void function(String name, Supplier<? extends Function> factory) {
+        declare(name, Extensions.NONE.withFunction(name, factory, /* isDeterministic= */ false));
+    }
+
+    /**
+     * Like {@link #function}, for a function whose result depends only on its arguments. Indexes and generated columns
+     * can use it, and its results take no space in the log. Every member calls it, and a member that gets other rows
+     * than the leader halts until it has copied a checkpoint.
+     */
+    public static void deterministicFunction(String name, Supplier<? extends Function> factory) {
+        declare(name, Extensions.NONE.withFunction(name, factory, /* isDeterministic= */ true));
+    }
+
+    /**
+     * Declares a collation, as {@link #function} declares a function. It replaces an earlier one of its name. Its order
+     * must be the same on every member, and must never change while an index uses it.
+     *
+     * @param order called by several threads. If it throws, the statement fails
+     * @throws IllegalStateException if a member is running, and so would lack the declaration
+     */
+    public static void collation(String name, Comparator<String> order) {
+        declare(name, Extensions.NONE.withCollation(name, order));
+    }
+
+    /**
+     * Like {@link #collation(String, Comparator)}, for a class that was written for sqlite-jdbc.
+     *
+     * @param factory returns an instance for each connection, such as {@code UnicodeOrder::new}
+     */
+    public static void collation(String name, Supplier<? extends Collation> factory) {
+        declare(name, Extensions.NONE.withCollation(name, factory));
+    }
+
+    private static void declare(String name, Extensions one) {
+        DeclaredExtensions.OF_PROCESS.add(name, one);
+    }
 
     /**
      * Returns the driver's service, which is named {@code jdbc}. Add your own commands and queries to it, and implement

@@ -196,7 +196,7 @@ final class SqlTransaction implements Draft.Owner {
             return new Backend.Opened(null, drafted.get().get().rows());
         }
         Snapshot snapshot = snapshot();
-        reads.add(new StreamedRead(sql, values, maxRows));
+        reads.add(new StreamedRead(sql, values, maxRows, snapshot.extensions()));
         return new Backend.Opened(SnapshotCursor.open(snapshot, sql, values, maxRows, limits), null);
     }
 

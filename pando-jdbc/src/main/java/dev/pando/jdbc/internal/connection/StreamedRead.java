@@ -1,5 +1,6 @@
 package dev.pando.jdbc.internal.connection;
 
+import dev.pando.sqlite.internal.connection.Extensions;
 import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.jdbc.Compiled;
 import dev.pando.sqlite.internal.jdbc.Rows;
@@ -8,14 +9,19 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Repeats a {@code SELECT} that the application has streamed from a snapshot, and returns the digest of its rows. */
-record StreamedRead(String sql, List<@Nullable Object> values, long maxRows) implements Step<String> {
-    /** Matches functions whose result may differ in a second run, as EXPLAIN prints them: {@code random(0)}. */
-    private static final Pattern VOLATILE = Pattern.compile(
-            "(random(blob)?|date(time)?|time(diff)?|julianday|unixepoch|strftime|current_\\w+)\\(-?\\d+\\)");
+record StreamedRead(String sql, List<@Nullable Object> values, long maxRows, Extensions extensions)
+        implements Step<String> {
+    /** Matches SQLite's own functions whose result may differ in a second run. */
+    private static final Pattern VOLATILE =
+            Pattern.compile("random(blob)?|date(time)?|time(diff)?|julianday|unixepoch|strftime|current_\\w+");
+
+    /** Matches a function with its number of arguments, as EXPLAIN prints it: {@code random(0)}. */
+    private static final Pattern FUNCTION = Pattern.compile("(.+)\\(-?\\d+\\)");
 
     @Override
     public String run(StatementPool pool, Backend backend) throws SQLException {
@@ -30,7 +36,7 @@ record StreamedRead(String sql, List<@Nullable Object> values, long maxRows) imp
         }
     }
 
-    /** Searches the query's bytecode for a {@link #VOLATILE} function, because a view can hide one from the text. */
+    /** Searches the query's bytecode for a volatile function, because a view can hide one from the text. */
     private boolean isVolatile(StatementPool pool, Backend backend) throws SQLException {
         Compiled explain = backend.compile(pool, "EXPLAIN " + sql);
         try {
@@ -40,13 +46,23 @@ record StreamedRead(String sql, List<@Nullable Object> values, long maxRows) imp
         }
     }
 
-    private static boolean callsVolatile(ResultSet program) throws SQLException {
+    private boolean callsVolatile(ResultSet program) throws SQLException {
         boolean isFound = false;
         while (program.next()) {
-            isFound |= program.getString("opcode").contains("Func")
-                    && VOLATILE.matcher(String.valueOf(program.getString("p4"))).matches();
+            String opcode = program.getString("opcode");
+            boolean isCall = opcode.contains("Func") || opcode.startsWith("Agg");
+            isFound |= isCall && namesVolatile(String.valueOf(program.getString("p4")));
         }
         return isFound;
+    }
+
+    private boolean namesVolatile(String operand) {
+        Matcher function = FUNCTION.matcher(operand);
+        if (!function.matches()) {
+            return false;
+        }
+        String name = function.group(1);
+        return VOLATILE.matcher(name).matches() || extensions.isVolatile(name);
     }
 
     private static String digestOf(ResultSet rows) throws SQLException {

@@ -45,7 +45,11 @@ public record DriverProvider(
 
     @Override
     public DriverStore open(MachineContext context) {
-        DriverStore store = new DriverStore(context, service, options, committedLevel);
+        DeclaredExtensions.Use declared = DeclaredExtensions.OF_PROCESS.useIn(context.directory());
+        context.closeIfFactoryFails(declared);
+        DatabaseOptions extended = options.with(declared.extensions.and(options.extensions()));
+        DriverStore store = new DriverStore(context, service, extended, committedLevel);
+        store.onClose(declared::close);
         onOpen.accept(store);
         return store;
     }

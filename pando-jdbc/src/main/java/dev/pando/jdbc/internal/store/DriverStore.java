@@ -77,6 +77,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
     private Head evaluatedHead;
 
     private volatile Runnable lockListener = () -> {};
+    private volatile Runnable closeListener = () -> {};
 
     /** Null except during the leader's evaluation of a batch. */
     private @Nullable Decisions decisions;
@@ -124,6 +125,10 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
     /** @param listener runs after each batch, after a {@link Preparation} and when the store closes, and must not block */
     public void onLockChange(Runnable listener) {
         lockListener = listener;
+    }
+
+    void onClose(Runnable listener) {
+        closeListener = listener;
     }
 
     /** See {@link RecordedDatabase#freeBytes}. */
@@ -383,6 +388,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
     /** The member may keep the file, so it must have all records. A batch that has failed is never committed. */
     @Override
     public void close() {
+        closeListener.run();
         writer.stopLending();
         lockListener.run();
         snapshots.close();

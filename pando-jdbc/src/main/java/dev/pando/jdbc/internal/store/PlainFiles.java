@@ -1,6 +1,7 @@
 package dev.pando.jdbc.internal.store;
 
 import dev.pando.backup.NewFile;
+import dev.pando.sqlite.internal.connection.Extensions;
 import dev.pando.sqlite.internal.files.DatabaseFiles;
 import dev.pando.storage.permissions.PrivateFiles;
 import java.io.File;
@@ -13,6 +14,8 @@ import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -76,7 +79,7 @@ public final class PlainFiles {
                 statement.execute("DROP TABLE IF EXISTS pando_agenda");
                 statement.execute("DROP TABLE IF EXISTS pando_chunks");
                 statement.execute("DROP TABLE pando_records");
-                DeletedRows.writeWithout(copy, file);
+                rewrite(copy, snapshot.extensions(), file);
             }
             try (FileChannel written = FileChannel.open(file, StandardOpenOption.WRITE)) {
                 written.force(true);
@@ -84,6 +87,16 @@ public final class PlainFiles {
             Files.move(file, target);
         } finally {
             deleteQuietly(scratch);
+        }
+    }
+
+    /** SQLite creates the schema again in the new file, and so needs the functions and collations that it names. */
+    private static void rewrite(SQLiteConnection copy, Extensions extensions, Path file) throws SQLException {
+        Map<String, Throwable> failures = new HashMap<>();
+        extensions.defineOn(copy, failures::putIfAbsent);
+        DeletedRows.writeWithout(copy, file);
+        if (!failures.isEmpty()) {
+            throw new SQLException("A collation threw during the export: " + failures);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.pando.jdbc.internal.store;
 
+import dev.pando.sqlite.internal.connection.Extensions;
 import dev.pando.sqlite.internal.connection.Fault;
 import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.jdbc.StatementPool;
@@ -46,6 +47,10 @@ public final class Snapshot implements Backend {
 
     public StatementPool pool() {
         return reader.pool;
+    }
+
+    public Extensions extensions() {
+        return reader.link.links.extensions();
     }
 
     /** Throws if another program has written to the database's files. */

@@ -45,7 +45,8 @@ final class MissingNames {
         }
         if (!needs.isEmpty()) {
             throw new IllegalArgumentException("The database needs " + String.join(", and ", needs)
-                    + ". Declare them, or drop what uses them from the copy.");
+                    + ". Declare them, or drop what uses them from the copy. For the JDBC driver, PandoDriver has the"
+                    + " same methods.");
         }
     }
 
