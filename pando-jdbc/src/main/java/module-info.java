@@ -3,6 +3,7 @@
 }) // Flyway and Spring have no module descriptors, and the starter is built later
 module dev.pando.jdbc {
     requires static flyway.core;
+    requires static spring.beans;
     requires static spring.context;
     requires static spring.core;
     requires static transitive org.jspecify;

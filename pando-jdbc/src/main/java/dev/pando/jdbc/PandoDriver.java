@@ -61,6 +61,9 @@ public final class PandoDriver implements Driver {
      * it, and sends the results to the others. An aggregate or window function runs on every member instead. A
      * transaction may run a statement again, so a function must have no side effects.
      *
+     * <p>If a static initializer also connects, it must pass a constructor and no lambda expression. The member's
+     * threads cannot run code of that class until the initializer has ended, so the connection would wait forever.
+     *
      * <p>Repeating a declaration with the same arguments changes nothing, and is allowed at any time. Another factory
      * of the same class replaces the earlier one.
      *
