@@ -3,11 +3,13 @@
 }) // Flyway and Spring have no module descriptors, and the starter is built later
 module dev.pando.jdbc {
     requires static flyway.core;
+    requires static spring.beans;
     requires static spring.context;
     requires static spring.core;
     requires static transitive org.jspecify;
     requires transitive java.sql;
     requires transitive dev.pando.service;
+    requires transitive org.xerial.sqlitejdbc;
     requires dev.pando.core;
     requires dev.pando.sqlite;
     requires org.slf4j;
