@@ -132,7 +132,9 @@ final class FullDiskTest {
             try (Connection db = DriverManager.getConnection(url)) {
                 rows(db, "CREATE TABLE t (v)");
 
-                Sql.failsWith("53100", () -> importRows(db, 1_000));
+                assertThatThrownBy(() -> importRows(db, 1_000))
+                        .hasFieldOrPropertyWithValue("SQLState", "53100")
+                        .hasMessageContaining("[SQLITE_FULL]");
 
                 rows(db, "ROLLBACK");
                 assertThat(member.readiness().isReady()).isTrue();

@@ -5,6 +5,7 @@ import static dev.pando.jdbc.Sql.SERIALIZATION_FAILURE;
 import static dev.pando.jdbc.Sql.failsWith;
 import static dev.pando.jdbc.Sql.rows;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pando.Member;
@@ -309,6 +310,7 @@ final class LargeResultsTest {
 
                 failsWith(FILE_FAILED, () -> rows(db, REPORT));
                 failsWith(FILE_FAILED, () -> rows(db, RETURNING));
+                assertThatThrownBy(() -> rows(db, REPORT)).hasMessageStartingWith("[SQLITE_FULL]");
 
                 db.commit();
                 assertThat(rows(db, "SELECT min(v), (SELECT count(*) FROM audit) FROM t"))

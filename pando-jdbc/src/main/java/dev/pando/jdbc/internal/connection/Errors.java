@@ -12,13 +12,10 @@ import dev.pando.jdbc.internal.transaction.TrackedTransaction;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.BatchUpdateException;
-import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
-import java.sql.SQLIntegrityConstraintViolationException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLNonTransientException;
-import java.sql.SQLSyntaxErrorException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.SQLTransientConnectionException;
 import java.sql.Statement;
@@ -31,13 +28,15 @@ import org.sqlite.SQLiteException;
 import org.sqlite.core.Codes;
 
 /**
- * Gives errors the standard SQLStates and exception classes, by which pools and frameworks translate them. Stateless.
+ * Gives errors the standard SQLStates, by which pools and frameworks translate them. Stateless.
  *
  * <p>HikariCP discards a connection after an error of class 08 or with the state 0A000, and its version 5 also after
  * any {@link java.sql.SQLTimeoutException}. The driver uses only class 08, and only once no transaction is left. Spring
  * retries the errors of class 40, so those are never permanent.
  */
 final class Errors {
+    static final String CANCELLED = "The statement was cancelled.";
+
     private static final String CONFLICT = "40001";
     private static final String STOPPED = "57014";
     private static final String UNAVAILABLE = "08006";
@@ -49,12 +48,14 @@ final class Errors {
 
     private Errors() {}
 
-    /** Keeps SQLite's message and code, by which Hibernate's dialect recognizes an error. */
+    /** Returns the form in which the application receives an error, which is that of {@link SqliteErrors}. */
     static SQLException translate(SQLException error, CallLimits limits) {
         if (error instanceof BatchUpdateException batch && batch.getCause() instanceof SQLException failed) {
             SQLException cause = translate(failed, limits);
+            String message = String.valueOf(batch.getMessage())
+                    .replace(String.valueOf(failed.getMessage()), String.valueOf(cause.getMessage()));
             BatchUpdateException translated = new BatchUpdateException(
-                    batch.getMessage(), cause.getSQLState(), cause.getErrorCode(), batch.getUpdateCounts(), cause);
+                    message, cause.getSQLState(), cause.getErrorCode(), batch.getUpdateCounts(), cause);
             translated.setNextException(cause);
             return translated;
         }
@@ -62,22 +63,25 @@ final class Errors {
             return notAllowed(String.valueOf(error.getMessage()), /* cause= */ null);
         }
         if (!(error instanceof SQLiteException sqlite)) {
-            return error;
+            return SqliteErrors.counterpartOf(error);
         }
-        String message = sqlite.getMessage();
-        int code = sqlite.getErrorCode();
-        return switch (code) {
-            case Codes.SQLITE_CONSTRAINT ->
-                new SQLIntegrityConstraintViolationException(message, stateOf(sqlite.getResultCode()), code, error);
-            case Codes.SQLITE_MISMATCH -> new SQLDataException(message, "22000", code, error);
-            case Codes.SQLITE_TOOBIG -> new SQLDataException(message, "22001", code, error);
-            case Codes.SQLITE_INTERRUPT -> Objects.requireNonNullElseGet(limits.stopError(), Errors::cancelled);
-            case Codes.SQLITE_ERROR -> new SQLSyntaxErrorException(message, "42000", code, error);
-            default -> new SQLException(message, "HY000", code, error);
+        if (sqlite.getErrorCode() == Codes.SQLITE_INTERRUPT) {
+            return SqliteErrors.counterpartOf(Objects.requireNonNullElseGet(limits.stopError(), Errors::cancelled));
+        }
+        return SqliteErrors.withState(sqlite, stateOf(sqlite));
+    }
+
+    private static String stateOf(SQLiteException error) {
+        return switch (error.getErrorCode()) {
+            case Codes.SQLITE_CONSTRAINT -> stateOfConstraint(error.getResultCode());
+            case Codes.SQLITE_MISMATCH -> "22000";
+            case Codes.SQLITE_TOOBIG -> "22001";
+            case Codes.SQLITE_ERROR -> "42000";
+            default -> "HY000";
         };
     }
 
-    private static String stateOf(SQLiteErrorCode constraint) {
+    private static String stateOfConstraint(SQLiteErrorCode constraint) {
         return switch (constraint) {
             case SQLITE_CONSTRAINT_UNIQUE, SQLITE_CONSTRAINT_PRIMARYKEY, SQLITE_CONSTRAINT_ROWID -> "23505";
             case SQLITE_CONSTRAINT_NOTNULL -> "23502";
@@ -159,8 +163,9 @@ final class Errors {
     }
 
     static SQLTransactionRollbackException outdatedReads() {
-        return conflict("The transaction's results may be outdated, so it was rolled back. Run it again. It began as"
-                + " read-only, or lost the write lock, for example after a pause longer than the option lease.");
+        String message = "The transaction's results may be outdated, so it was rolled back. Run it again. It began as"
+                + " read-only, or lost the write lock, for example after a pause longer than the option lease.";
+        return new SQLTransactionRollbackException(message, CONFLICT, SQLiteErrorCode.SQLITE_BUSY_SNAPSHOT.code);
     }
 
     static boolean isConflict(SQLException error) {
@@ -169,7 +174,11 @@ final class Errors {
 
     /** Returns whether a call was cancelled or has timed out, or the cluster is unavailable. */
     static boolean isStopOrOutage(SQLException error) {
-        return STOPPED.equals(error.getSQLState()) || isOfConnection(error);
+        return isStop(error) || isOfConnection(error);
+    }
+
+    static boolean isStop(SQLException error) {
+        return STOPPED.equals(error.getSQLState());
     }
 
     static boolean isOfConnection(SQLException error) {
@@ -236,7 +245,7 @@ final class Errors {
     }
 
     static SQLException cancelled() {
-        return new SQLException("The statement was cancelled.", STOPPED, Codes.SQLITE_INTERRUPT);
+        return new SQLException(CANCELLED, STOPPED, Codes.SQLITE_INTERRUPT);
     }
 
     static SQLException queryTimeout(int seconds) {

@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import dev.pando.sqlite.internal.connection.DiskSpace;
 import dev.pando.sqlite.internal.jdbc.Overflow;
 import dev.pando.sqlite.internal.jdbc.Rows;
+import dev.pando.storage.DiskFullException;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -162,7 +163,7 @@ final class ResultFile implements Overflow.Source {
                 allowedBytes = Math.min(space.spareBytes(), Math.max(length, CHECK_INTERVAL_BYTES));
             }
             if (length > allowedBytes) {
-                throw new IOException("The disk is full.");
+                throw new DiskFullException("The disk is full.");
             }
             allowedBytes -= length;
             out.write(bytes, offset, length);

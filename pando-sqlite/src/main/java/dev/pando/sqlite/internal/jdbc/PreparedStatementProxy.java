@@ -88,12 +88,13 @@ final class PreparedStatementProxy extends StatementProxy {
         }
     }
 
-    /** As in sqlite-jdbc, an error of SQLite is thrown as it is. One of Pando's driver says which entries have run. */
+    /** As in sqlite-jdbc, an error is thrown as it is. One of Pando's driver says which entries have committed. */
     private void runEntry(int index, long[] counts) throws SQLException {
         try {
             run(statement, batch.get(index));
         } catch (SQLException e) {
-            if (!isOfPandosDriver(e)) {
+            boolean hasCommitted = index > 0 && !connection.transaction.isOpen();
+            if (!hasCommitted || !isOfPandosDriver(e)) {
                 throw e;
             }
             String message = "batch entry " + index + ": " + e.getMessage();

@@ -54,6 +54,15 @@ public final class SqlText {
         return List.copyOf(byStart.values());
     }
 
+    /** Returns the last token of a statement before any semicolon, in its original case. */
+    public static String lastTokenAsWritten(String statement) {
+        Token last = tokens(statement).reversed().stream()
+                .filter(token -> !token.text.equals(";"))
+                .findFirst()
+                .orElseThrow();
+        return statement.substring(last.start, last.end);
+    }
+
     public static String quote(String name) {
         return '"' + name.replace("\"", "\"\"") + '"';
     }

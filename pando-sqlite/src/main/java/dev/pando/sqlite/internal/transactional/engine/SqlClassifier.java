@@ -64,9 +64,9 @@ public final class SqlClassifier {
                         tokens.contains("IMMEDIATE") || tokens.contains("EXCLUSIVE") ? "IMMEDIATE" : "");
             case "COMMIT", "END" -> ParsedSql.of(Kind.COMMIT, text, "");
             case "ROLLBACK" ->
-                ParsedSql.of(tokens.contains("TO") ? Kind.ROLLBACK_TO : Kind.ROLLBACK, text, lastName(tokens));
-            case "SAVEPOINT" -> ParsedSql.of(Kind.SAVEPOINT, text, lastName(tokens));
-            case "RELEASE" -> ParsedSql.of(Kind.RELEASE, text, lastName(tokens));
+                ParsedSql.of(tokens.contains("TO") ? Kind.ROLLBACK_TO : Kind.ROLLBACK, text, lastName(text, tokens));
+            case "SAVEPOINT" -> ParsedSql.of(Kind.SAVEPOINT, text, lastName(text, tokens));
+            case "RELEASE" -> ParsedSql.of(Kind.RELEASE, text, lastName(text, tokens));
             case "PRAGMA" -> Pragmas.classify(text, tokens);
             case "EXPLAIN" ->
                 tokens.contains("PRAGMA")
@@ -136,13 +136,14 @@ public final class SqlClassifier {
     }
 
     /** Returns the name that ends a statement. A name with doubled quotes consists of several tokens. */
-    private static String lastName(List<String> tokens) {
+    private static String lastName(String text, List<String> tokens) {
         int last = tokens.size() - 1;
         char quote = tokens.get(last).charAt(0);
+        if (Character.isLetter(quote) || quote == '_') {
+            return SqlText.lastTokenAsWritten(text); // SQLite's errors repeat the name
+        }
         StringBuilder name = new StringBuilder(unquote(tokens.get(last)));
-        for (int i = last - 1;
-                i > 0 && !Character.isLetter(quote) && tokens.get(i).charAt(0) == quote;
-                i--) {
+        for (int i = last - 1; i > 0 && tokens.get(i).charAt(0) == quote; i--) {
             name.insert(0, unquote(tokens.get(i)) + quote);
         }
         return name.toString();
