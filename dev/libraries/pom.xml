@@ -27,8 +27,10 @@
     <oldest-slf4j1.version>1.7.25</oldest-slf4j1.version>
     <oldest-slf4j2.version>2.0.0</oldest-slf4j2.version>
     <oldest-jackson2.version>2.12.7</oldest-jackson2.version>
-    <oldest-jackson-for-services.version>2.15.4</oldest-jackson-for-services.version>
+    <oldest-jackson-for-services.version>2.15.2</oldest-jackson-for-services.version>
     <oldest-jackson3.version>3.0.0</oldest-jackson3.version>
+    <oldest-sqlite-jdbc.version>3.43.0.0</oldest-sqlite-jdbc.version>
+    <rejected-sqlite-jdbc.version>3.42.0.1</rejected-sqlite-jdbc.version>
   </properties>
 
   <dependencies>
@@ -41,6 +43,11 @@
       <groupId>dev.pando</groupId>
       <artifactId>pando-http</artifactId>
       <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
+      <artifactId>pando-jdbc</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -177,6 +184,18 @@
                   <artifactId>jackson-databind</artifactId>
                   <version>${oldest-jackson3.version}</version>
                   <outputDirectory>${project.build.directory}/libraries/jackson-3</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.xerial</groupId>
+                  <artifactId>sqlite-jdbc</artifactId>
+                  <version>${oldest-sqlite-jdbc.version}</version>
+                  <outputDirectory>${project.build.directory}/libraries/sqlite-jdbc</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.xerial</groupId>
+                  <artifactId>sqlite-jdbc</artifactId>
+                  <version>${rejected-sqlite-jdbc.version}</version>
+                  <outputDirectory>${project.build.directory}/libraries/rejected-sqlite-jdbc</outputDirectory>
                 </artifactItem>
               </artifactItems>
             </configuration>

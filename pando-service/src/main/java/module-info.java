@@ -20,7 +20,8 @@ module dev.pando.service {
             dev.pando.http,
             dev.pando.micrometer;
     exports dev.pando.service.values to
-            dev.pando.http;
+            dev.pando.http,
+            dev.pando.jdbc;
 
     opens dev.pando.service to
             com.fasterxml.jackson.databind;

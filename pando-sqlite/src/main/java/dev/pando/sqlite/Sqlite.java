@@ -8,6 +8,7 @@ import dev.pando.service.TransactionalStore;
 import dev.pando.service.agenda.StoredAgenda;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
 import dev.pando.sqlite.internal.connection.DriverProperties;
+import dev.pando.sqlite.internal.connection.SqliteJdbcVersion;
 import dev.pando.sqlite.internal.connection.UrlParameters;
 import dev.pando.sqlite.internal.migration.DeclaredMigration;
 import dev.pando.sqlite.internal.migration.MigrationCode;
@@ -109,6 +110,7 @@ public final class Sqlite
             @Nullable String lastImported,
             DatabaseOptions options,
             boolean statesForeignKeys) {
+        SqliteJdbcVersion.check();
         this.numbered = numbered;
         this.files = files;
         this.lastImported = lastImported;

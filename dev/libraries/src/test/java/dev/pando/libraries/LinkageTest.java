@@ -17,11 +17,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A run reaches only some lines. This test checks that every use of SLF4J or Jackson exists in the oldest versions. */
+/** A run reaches only some lines. This test checks that every use of a library exists in the oldest versions. */
 @Tag("slow")
 final class LinkageTest {
     /** Used only where its absence is handled. */
     private static final String GUARDED = "com.fasterxml.jackson.core.StreamReadConstraints";
+
+    private static final String USES_SERVICES = "dev\\.pando\\.(service|sqlite|jdbc)\\..*";
 
     private static final JavaClasses LIBRARY = new ClassFileImporter()
             .withImportOption(location -> !location.contains("/test-classes/") && !location.contains("test-support"))
@@ -33,7 +35,8 @@ final class LinkageTest {
         "slf4j-2, org.slf4j.",
         "jackson-2, com.fasterxml.jackson.",
         "jackson-for-services, com.fasterxml.jackson.",
-        "jackson-3, tools.jackson."
+        "jackson-3, tools.jackson.",
+        "sqlite-jdbc, org.sqlite."
     })
     void theLibraryUsesOnlyWhatTheOldestVersionHas(String library, String prefix) throws Exception {
         List<URL> jars = new ArrayList<>();
@@ -43,7 +46,7 @@ final class LinkageTest {
         jars.add(JsonTypeInfo.class.getProtectionDomain().getCodeSource().getLocation()); // for Jackson 3
         List<AccessTarget> uses = LIBRARY.stream()
                 .filter(user -> library.equals("jackson-3") || !user.getName().contains("Jackson3"))
-                .filter(user -> !library.equals("jackson-2") || !user.getName().startsWith("dev.pando.service."))
+                .filter(user -> !library.equals("jackson-2") || !user.getName().matches(USES_SERVICES))
                 .flatMap(user -> user.getAccessesFromSelf().stream())
                 .<AccessTarget>map(JavaAccess::getTarget)
                 .filter(target -> target.getFullName().startsWith(prefix))

@@ -62,7 +62,7 @@ final class OldestVersionsTest {
     @Test
     void theManualNamesTheTestedVersions() throws Exception {
         String manual = Files.readString(Path.of("../../docs/guide/libraries.md"));
-        Stream.of("slf4j-1", "slf4j-2", "jackson-2", "jackson-for-services", "jackson-3")
+        Stream.of("slf4j-1", "slf4j-2", "jackson-2", "jackson-for-services", "jackson-3", "sqlite-jdbc")
                 .flatMap(library -> Libraries.oldest(library).stream())
                 .map(jar -> jar.getFileName().toString().replaceAll(".*-|\\.jar", ""))
                 .forEach(version -> assertThat(manual).contains("| " + version + " |"));

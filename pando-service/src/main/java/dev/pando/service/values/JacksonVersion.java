@@ -18,7 +18,7 @@ public final class JacksonVersion {
         int[] numbers = {found.getMajorVersion(), found.getMinorVersion(), found.getPatchLevel()};
         if (Arrays.compare(numbers, OLDEST) < 0) {
             throw new IllegalStateException(
-                    "pando-service needs jackson-databind 2.15.2 or later, but found " + found + ". Upgrade Jackson.");
+                    "Pando needs jackson-databind 2.15.2 or later, but found " + found + ". Upgrade Jackson.");
         }
     }
 }

@@ -57,6 +57,7 @@ public record DriverUrl(Path directory, Map<String, String> member, ConnectionOp
 
     /** @throws IllegalArgumentException naming an option that is unknown or invalid */
     public static DriverUrl parse(String url, Properties given) {
+        RequiredLibraries.check();
         String rest = withoutPrefix(url);
         Path directory = directoryOf(rest.split("\\?", 2)[0].strip());
         Map<String, String> options = UrlParameters.of(rest);
