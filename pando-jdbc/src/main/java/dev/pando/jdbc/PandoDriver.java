@@ -4,6 +4,7 @@ import dev.pando.Member;
 import dev.pando.RaftOptions;
 import dev.pando.jdbc.internal.member.DriverUrl;
 import dev.pando.jdbc.internal.member.EmbeddedMember;
+import dev.pando.jdbc.internal.member.UrlPrefixes;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.service.Service;
 import dev.pando.service.TransactionalStore;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The JDBC driver for URLs such as {@code jdbc:pando:./data}. The first connection starts a member in that directory,
@@ -119,7 +121,14 @@ public final class PandoDriver implements Driver {
             return null;
         }
         Properties given = Objects.requireNonNullElse(properties, new Properties());
-        return onMember(url, given, (member, parsed) -> member.connect(parsed));
+        try {
+            return onMember(url, given, (member, parsed) -> member.connect(parsed));
+        } catch (SQLException e) {
+            if (UrlPrefixes.isShared(url)) { // DriverManager throws only the first driver's error
+                LoggerFactory.getLogger(PandoDriver.class).warn("Could not connect. {}", e.getMessage());
+            }
+            throw e;
+        }
     }
 
     private interface Work<T> {
@@ -141,7 +150,7 @@ public final class PandoDriver implements Driver {
 
     @Override
     public boolean acceptsURL(@Nullable String url) {
-        return url != null && url.startsWith(DriverUrl.PREFIX);
+        return url != null && UrlPrefixes.accepts(url);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.pando.spring.boot;
 
+import dev.pando.jdbc.internal.member.UrlPrefixes;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -27,7 +28,7 @@ final class DataSourceOrder implements BeanFactoryPostProcessor {
             return null;
         }
         String url = environment.getProperty("spring.datasource.url", "");
-        return url.startsWith("jdbc:pando:") ? url : null;
+        return UrlPrefixes.accepts(url) ? url : null;
     }
 
     @Override

@@ -24,9 +24,6 @@ import java.util.regex.Pattern;
 public record DriverUrl(Path directory, Map<String, String> member, ConnectionOptions connection) {
     public static final String PREFIX = "jdbc:pando:";
 
-    /** The form that the metadata reports. jOOQ has no extension point, and chooses its dialect by this word. */
-    private static final String LONG_PREFIX = PREFIX + "sqlite:";
-
     private static final String BUSY_TIMEOUT = "busy_timeout";
     private static final String STATEMENT_TIMEOUT = "statement-timeout";
 
@@ -65,19 +62,18 @@ public record DriverUrl(Path directory, Map<String, String> member, ConnectionOp
         options.forEach(DriverUrl::requireUnit);
 
         Map<String, String> member = removeMemberOptions(options);
-        return new DriverUrl(directory, member, connectionOptionsOf(LONG_PREFIX + rest, options));
+        return new DriverUrl(directory, member, connectionOptionsOf(UrlPrefixes.REPORTED + rest, options));
     }
 
     private static String withoutPrefix(String url) {
-        if (!url.startsWith(PREFIX)) {
-            throw new IllegalArgumentException("The URL must begin with " + PREFIX);
-        }
+        String prefix = UrlPrefixes.prefixOf(url)
+                .orElseThrow(() -> new IllegalArgumentException("The URL must begin with " + PREFIX));
         Matcher placeholder = PLACEHOLDER.matcher(url);
         if (placeholder.find()) {
             throw new IllegalArgumentException(
                     "The URL has the placeholder " + placeholder.group() + ", which was not replaced. Define it.");
         }
-        return url.substring(url.startsWith(LONG_PREFIX) ? LONG_PREFIX.length() : PREFIX.length());
+        return url.substring(prefix.length());
     }
 
     private static ConnectionOptions connectionOptionsOf(String url, Map<String, String> options) {

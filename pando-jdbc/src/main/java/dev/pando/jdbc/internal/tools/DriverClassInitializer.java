@@ -1,7 +1,7 @@
 package dev.pando.jdbc.internal.tools;
 
 import dev.pando.jdbc.PandoDriver;
-import dev.pando.jdbc.internal.member.DriverUrl;
+import dev.pando.jdbc.internal.member.UrlPrefixes;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContextInitializer;
@@ -37,8 +37,7 @@ public final class DriverClassInitializer implements ApplicationContextInitializ
 
         @Override
         public @Nullable Object getProperty(String name) {
-            boolean applies =
-                    name.equals(DRIVER) && environment.getProperty(URL, "").startsWith(DriverUrl.PREFIX);
+            boolean applies = name.equals(DRIVER) && UrlPrefixes.accepts(environment.getProperty(URL, ""));
             return applies ? super.getProperty(name) : null;
         }
     }

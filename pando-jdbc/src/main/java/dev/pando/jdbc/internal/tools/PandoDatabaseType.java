@@ -2,7 +2,7 @@ package dev.pando.jdbc.internal.tools;
 
 import dev.pando.jdbc.PandoDriver;
 import dev.pando.jdbc.internal.connection.MemberDatabase;
-import dev.pando.jdbc.internal.member.DriverUrl;
+import dev.pando.jdbc.internal.member.UrlPrefixes;
 import java.sql.Connection;
 import java.sql.SQLException;
 import org.flywaydb.core.api.FlywayException;
@@ -24,7 +24,7 @@ public final class PandoDatabaseType extends SQLiteDatabaseType {
 
     @Override
     public boolean handlesJDBCUrl(String url) {
-        return url.startsWith(DriverUrl.PREFIX);
+        return UrlPrefixes.accepts(url);
     }
 
     @Override
