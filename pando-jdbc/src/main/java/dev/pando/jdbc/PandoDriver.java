@@ -4,6 +4,7 @@ import dev.pando.Member;
 import dev.pando.RaftOptions;
 import dev.pando.jdbc.internal.member.DriverUrl;
 import dev.pando.jdbc.internal.member.UrlDatabase;
+import dev.pando.jdbc.internal.member.UrlPrefixes;
 import dev.pando.jdbc.internal.store.DeclaredExtensions;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.service.Service;
@@ -23,6 +24,7 @@ import java.util.Properties;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.sqlite.Collation;
 import org.sqlite.Function;
 
@@ -190,7 +192,14 @@ public final class PandoDriver implements Driver {
             return null;
         }
         Properties given = Objects.requireNonNullElse(properties, new Properties());
-        return onMember(url, given, (member, parsed) -> member.connect(parsed));
+        try {
+            return onMember(url, given, (member, parsed) -> member.connect(parsed));
+        } catch (SQLException e) {
+            if (UrlPrefixes.isShared(url)) { // DriverManager throws only the first driver's error
+                LoggerFactory.getLogger(PandoDriver.class).warn("Could not connect. {}", e.getMessage());
+            }
+            throw e;
+        }
     }
 
     private interface Work<T> {
@@ -212,7 +221,7 @@ public final class PandoDriver implements Driver {
 
     @Override
     public boolean acceptsURL(@Nullable String url) {
-        return url != null && url.startsWith(DriverUrl.PREFIX);
+        return url != null && UrlPrefixes.accepts(url);
     }
 
     @Override

@@ -30,9 +30,6 @@ import java.util.stream.Stream;
 public record DriverUrl(Location location, Map<String, String> member, ConnectionOptions connection) {
     public static final String PREFIX = "jdbc:pando:";
 
-    /** The form that the metadata reports. jOOQ has no extension point, and chooses its dialect by this word. */
-    private static final String LONG_PREFIX = PREFIX + "sqlite:";
-
     private static final String BUSY_TIMEOUT = "busy_timeout";
     private static final String STATEMENT_TIMEOUT = "statement-timeout";
 
@@ -88,6 +85,7 @@ public record DriverUrl(Location location, Map<String, String> member, Connectio
 
     /** @throws IllegalArgumentException naming an option that is unknown or invalid */
     public static DriverUrl parse(String url, Properties given) {
+        RequiredLibraries.check();
         String rest = withoutPrefix(url);
         String path = rest.split("\\?", 2)[0].strip();
         Map<String, String> parameters = UrlParameters.of(rest, DriverUrl::valueOf);
@@ -102,7 +100,7 @@ public record DriverUrl(Location location, Map<String, String> member, Connectio
             MemoryName.removeOwn(options);
             ThrowawayDatabase.requireSupported(member.keySet());
         }
-        return new DriverUrl(location, member, connectionOptionsOf(LONG_PREFIX + rest, options));
+        return new DriverUrl(location, member, connectionOptionsOf(UrlPrefixes.REPORTED + rest, options));
     }
 
     /** Returns an object that is equal for all spellings of an option's value. */
@@ -118,15 +116,14 @@ public record DriverUrl(Location location, Map<String, String> member, Connectio
     }
 
     private static String withoutPrefix(String url) {
-        if (!url.startsWith(PREFIX)) {
-            throw new IllegalArgumentException("The URL must begin with " + PREFIX);
-        }
+        String prefix = UrlPrefixes.prefixOf(url)
+                .orElseThrow(() -> new IllegalArgumentException("The URL must begin with " + PREFIX));
         Matcher placeholder = PLACEHOLDER.matcher(url);
         if (placeholder.find()) {
             throw new IllegalArgumentException(
                     "The URL has the placeholder " + placeholder.group() + ", which was not replaced. Define it.");
         }
-        return url.substring(url.startsWith(LONG_PREFIX) ? LONG_PREFIX.length() : PREFIX.length());
+        return url.substring(prefix.length());
     }
 
     private static ConnectionOptions connectionOptionsOf(String url, Map<String, String> options) {
