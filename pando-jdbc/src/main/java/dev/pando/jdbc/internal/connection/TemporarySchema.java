@@ -9,8 +9,11 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -106,17 +109,22 @@ record TemporarySchema(StatementPool pool, Backend backend) {
 
     /** Returns the quoted names of a table's row id, if it has one, and of its columns that are not generated. */
     private List<String> storedColumnsOf(Definition table) throws SQLException {
-        List<List<@Nullable Object>> columns = query(COLUMNS, table.name);
+        Set<String> taken = new HashSet<>();
         List<String> stored = new ArrayList<>();
-        if (Objects.equals(kindOf(table).get(1), 0L)) {
-            ROW_ID_NAMES.stream()
-                    .filter(name -> columns.stream().noneMatch(column -> name.equalsIgnoreCase(textOf(column, 0))))
-                    .findFirst()
-                    .ifPresent(stored::add);
+        for (List<@Nullable Object> column : query(COLUMNS, table.name)) {
+            String name = textOf(column, 0);
+            taken.add(name.toLowerCase(Locale.ROOT));
+            if (Objects.equals(column.get(1), 0L)) {
+                stored.add(SqlText.quote(name));
+            }
         }
-        columns.stream()
-                .filter(column -> Objects.equals(column.get(1), 0L))
-                .forEach(column -> stored.add(SqlText.quote(textOf(column, 0))));
+        boolean hasRowId = Objects.equals(kindOf(table).get(1), 0L);
+        if (hasRowId) {
+            ROW_ID_NAMES.stream()
+                    .filter(name -> !taken.contains(name))
+                    .findFirst()
+                    .ifPresent(stored::addFirst);
+        }
         return stored;
     }
 

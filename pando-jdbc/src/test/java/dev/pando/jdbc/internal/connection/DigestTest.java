@@ -2,6 +2,7 @@ package dev.pando.jdbc.internal.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.sqlite.internal.connection.Extensions;
 import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.jdbc.Compiled;
 import dev.pando.sqlite.internal.jdbc.ParsedSql;
@@ -39,7 +40,7 @@ final class DigestTest {
                 String sql = "SELECT " + value + " AS v";
                 digests.add(
                         isStreamed
-                                ? new StreamedRead(sql, List.of(), 0).run(pool, new Direct())
+                                ? new StreamedRead(sql, List.of(), 0, Extensions.NONE).run(pool, new Direct())
                                 : digestOfBuffered(pool.take(sql)));
             }
         }
