@@ -71,7 +71,9 @@ public final class EmbeddedMember implements UrlDatabase {
         /** The application, with options of its own. */
         APPLICATION,
         /** A framework, with options of its own. It also stops the member, which therefore has no shutdown hook. */
-        FRAMEWORK
+        FRAMEWORK,
+        /** A {@link ThrowawayDatabase}, which also stops the member. No earlier run or other member has left any state. */
+        THROWAWAY
     }
 
     /** @param defaults values for the member's options that the URL does not have, by their names in a URL */
@@ -196,6 +198,10 @@ public final class EmbeddedMember implements UrlDatabase {
         return start(new Launch(Starter.FRAMEWORK, url, own, defaults));
     }
 
+    Member startThrowaway(DriverUrl url, RaftOptions own) {
+        return start(new Launch(Starter.THROWAWAY, url, own, Map.of()));
+    }
+
     private Member start(Launch launch) {
         mutex.lock();
         try {
@@ -247,12 +253,14 @@ public final class EmbeddedMember implements UrlDatabase {
         Member member = isExiting() ? start.get() : ShutdownInterrupt.during(start);
         try {
             member.awaitReady(raft.joinTimeout());
-            EarlierRuns.unlock(member, stores);
             MemberDatabase database =
                     new MemberDatabase(member, url.directory(), stores, url.database(), raft.maxEntryBytes(), lease);
-            database.requireClusterDates();
+            if (launch.starter != Starter.THROWAWAY) {
+                EarlierRuns.unlock(member, stores);
+                database.requireClusterDates();
+            }
             Thread hook = new Thread(() -> stopAfterPool(database), "pando-jdbc-shutdown");
-            if (launch.starter != Starter.FRAMEWORK) {
+            if (launch.starter == Starter.CONNECTION || launch.starter == Starter.APPLICATION) {
                 addHook(hook);
             }
             Running started = new Running(launch, MemberSettings.resolved(url.directory()), member, database, hook);

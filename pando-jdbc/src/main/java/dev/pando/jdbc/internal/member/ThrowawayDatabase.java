@@ -204,7 +204,7 @@ final class ThrowawayDatabase implements UrlDatabase {
         Member member;
         try {
             RaftOptions options = isolated(own).disk(directory.disk());
-            member = embedded.startForFramework(url.in(directory.data()), options, Map.of());
+            member = embedded.startThrowaway(url.in(directory.data()), options);
         } catch (RuntimeException | Error e) {
             directory.delete();
             throw e;
