@@ -40,6 +40,26 @@ final class PreparedMetadataTest {
         }
     }
 
+    @Test
+    void metadataFollowsTheOpenResult(@TempDir Path dir) throws Exception {
+        try (PandoDataSource source = new PandoDataSource("jdbc:pando:" + dir);
+                Connection db = source.getConnection();
+                Connection plain = DriverManager.getConnection("jdbc:sqlite::memory:")) {
+            assertThat(describeRunning(db)).containsExactlyElementsOf(describeRunning(plain));
+        }
+    }
+
+    private static List<String> describeRunning(Connection db) throws Exception {
+        List<String> facts = new ArrayList<>();
+        try (PreparedStatement statement = db.prepareStatement("SELECT 1, 's', 0.5")) {
+            ResultSetMetaData early = statement.getMetaData();
+            statement.executeQuery();
+            callGetters("early", ResultSetMetaData.class, early, facts);
+            callGetters("late", ResultSetMetaData.class, statement.getMetaData(), facts);
+        }
+        return facts;
+    }
+
     private static List<String> describeAll(Connection db) throws Exception {
         List<String> facts = new ArrayList<>();
         rows(db, "CREATE VIEW cheap AS SELECT name, price FROM items");

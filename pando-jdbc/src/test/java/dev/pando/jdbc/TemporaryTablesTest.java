@@ -105,6 +105,16 @@ final class TemporaryTablesTest {
     }
 
     @Test
+    void triggerWhoseTableIsGoneBlocksNoWrite() throws SQLException {
+        rows(db, "CREATE TEMP TRIGGER noted AFTER INSERT ON t BEGIN INSERT INTO ids VALUES (new.id); END");
+        rows(other, "DROP TABLE t", "CREATE TABLE u (v)");
+
+        rows(db, "INSERT INTO u SELECT * FROM ids");
+
+        assertThat(rows(other, "SELECT * FROM u")).isEqualTo("1 3");
+    }
+
+    @Test
     void rollbacksUndoChangesBeforeAndAfterTheFirstWrite() throws SQLException {
         rows(db, "BEGIN", "INSERT INTO ids VALUES (4)", "SAVEPOINT s", "INSERT INTO ids VALUES (5)");
         rows(db, "DELETE FROM t WHERE id IN ids", "INSERT INTO ids VALUES (6)", "ROLLBACK TO s");

@@ -83,8 +83,17 @@ record TemporarySchema(StatementPool pool, Backend backend) {
         }
     }
 
+    /** Leaves out a trigger whose table another connection has dropped or renamed. SQLite ignores such a trigger too. */
     void create(Definition object) throws SQLException {
-        write(object.creation(), List.of());
+        try {
+            write(object.creation(), List.of());
+        } catch (SQLException e) {
+            boolean isOrphan =
+                    object.isTrigger() && String.valueOf(e.getMessage()).contains("no such table");
+            if (!isOrphan) {
+                throw e;
+            }
+        }
     }
 
     private void copyRows(Definition table, TemporarySchema target) throws SQLException {

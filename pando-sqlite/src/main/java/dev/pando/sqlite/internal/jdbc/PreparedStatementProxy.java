@@ -34,10 +34,16 @@ final class PreparedStatementProxy extends StatementProxy {
         }
         return switch (name) {
             case "clearParameters" -> forward(statement, method, arguments);
-            case "getMetaData" -> viewOf(ResultSetMetaData.class, statement.getMetaData());
+            case "getMetaData" -> view(ResultSetMetaData.class, this::describe);
             case "getParameterMetaData" -> viewOf(ParameterMetaData.class, statement);
             default -> super.call(method, arguments);
         };
+    }
+
+    /** As in sqlite-jdbc, the types of expressions follow the row of an open result. */
+    private @Nullable Object describe(Method method, Object[] arguments) throws SQLException {
+        ResultProxy open = openResult();
+        return open == null ? forward(statement.getMetaData(), method, arguments) : open.describe(method, arguments);
     }
 
     @Override

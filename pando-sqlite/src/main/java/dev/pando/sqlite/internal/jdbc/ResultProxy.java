@@ -91,7 +91,7 @@ final class ResultProxy extends JdbcProxy<ResultSet> {
     }
 
     /** Handles a call of the result's metadata. */
-    private @Nullable Object describe(Method method, Object[] arguments) throws SQLException {
+    @Nullable Object describe(Method method, Object[] arguments) throws SQLException {
         return forward(target().getMetaData(), method, arguments);
     }
 

@@ -190,6 +190,11 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
         }
     }
 
+    /** Returns null if the statement has no result, or that is closed. */
+    final @Nullable ResultProxy openResult() {
+        return result == null || result.isClosed() ? null : result;
+    }
+
     final ResultSet requireResult() throws SQLException {
         if (result == null) {
             throw new SQLException("query does not return ResultSet", "SQLITE_DONE", Codes.SQLITE_DONE);
