@@ -5,6 +5,7 @@ import static dev.pando.jdbc.Sql.elsewhere;
 import static dev.pando.jdbc.Sql.failsWith;
 import static dev.pando.jdbc.Sql.rows;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Member;
 import dev.pando.Raft;
@@ -18,6 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
 
 /** Checks {@code transaction_mode=DEFERRED}, beside a connection that has the default mode and never waits. */
 @Tag("real-clock")
@@ -77,6 +80,18 @@ final class DeferredTransactionTest {
         failsWith(SERIALIZATION_FAILURE, () -> rows(deferred, "UPDATE t SET v = 11 WHERE id = 1"));
 
         assertThat(rows(deferred, "ROLLBACK", "SELECT v FROM t")).isEqualTo("15 20");
+    }
+
+    @Test
+    void laterStatementsOfAFailedTransactionKeepTheResultCode() throws Exception {
+        rows(deferred, "BEGIN", "SELECT v FROM t");
+        onOther("DELETE FROM t").get();
+        failsWith(SERIALIZATION_FAILURE, () -> rows(deferred, "DELETE FROM t"));
+
+        assertThatThrownBy(() -> rows(deferred, "SELECT v FROM t"))
+                .isInstanceOfSatisfying(
+                        SQLiteException.class,
+                        error -> assertThat(error.getResultCode()).isEqualTo(SQLiteErrorCode.SQLITE_BUSY_SNAPSHOT));
     }
 
     @Test

@@ -322,6 +322,11 @@ final class DriverTest {
     }
 
     @Test
+    void optimizeRunsAsAQueryWithoutRows() throws SQLException {
+        assertThat(db.createStatement().executeQuery("PRAGMA optimize").next()).isFalse();
+    }
+
+    @Test
     void endlessStatementAfterAWriteTimesOut() throws SQLException {
         Connection limited = connect("&statement-timeout=200ms");
         rows(limited, "BEGIN", "DELETE FROM t");

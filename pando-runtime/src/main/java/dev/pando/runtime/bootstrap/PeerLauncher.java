@@ -113,7 +113,7 @@ public final class PeerLauncher {
         }
         if (restore != null && intent == Intent.RESUME) {
             log.warn(
-                    "The backup {} is not restored, because this member has data, and you can remove that option. Only"
+                    "The file {} is not used, because this member has data, and you can remove that option. Only"
                             + " if you want to give up all later writes, move the data directories of all peers away.",
                     restore.file());
         }

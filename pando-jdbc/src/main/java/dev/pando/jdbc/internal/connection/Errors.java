@@ -9,6 +9,7 @@ import dev.pando.OverloadedException;
 import dev.pando.Readiness;
 import dev.pando.jdbc.internal.transaction.Failure;
 import dev.pando.jdbc.internal.transaction.TrackedTransaction;
+import dev.pando.runtime.bootstrap.NoNetwork;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.BatchUpdateException;
@@ -153,7 +154,8 @@ final class Errors {
     }
 
     private static SQLException busy(String holdingMember) {
-        String holder = holdingMember.isEmpty() ? "other writers" : "a transaction on " + holdingMember;
+        boolean isNamed = !holdingMember.isEmpty() && !holdingMember.equals(NoNetwork.ADDRESS);
+        String holder = isNamed ? "a transaction on " + holdingMember : "other writers";
         return conflict("The database is locked by " + holder + ", and the timeout for the lock has passed.");
     }
 

@@ -117,6 +117,7 @@ final class SqlTransaction implements Draft.Owner {
             throw new SQLException(
                     "The transaction has failed, so call rollback(). Cause: " + failure.getMessage(),
                     failure.getSQLState(),
+                    failure.getErrorCode(),
                     failure);
         }
     }

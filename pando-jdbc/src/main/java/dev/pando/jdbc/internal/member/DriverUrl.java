@@ -72,7 +72,7 @@ public record DriverUrl(Location location, Map<String, String> member, Connectio
     List<String> differencesFrom(DriverUrl other, RaftOptions base) {
         List<String> names = new ArrayList<>(MemberSettings.differences(member, other.member, base));
         if (!database().dates().equals(other.database().dates())) {
-            names.add("the date settings");
+            names.add("date_class or another date setting");
         }
         return names;
     }

@@ -175,7 +175,7 @@ public final class EmbeddedMember implements UrlDatabase {
             throw new IllegalArgumentException("The member in " + url.directory() + " already runs with other options: "
                     + String.join(", ", differences) + ". Use the same ones as in "
                     + first.connection().url()
-                    + ", or call PandoDriver.stop() first.");
+                    + ", or call PandoDriver.stop(url) first.");
         }
         return current.database;
     }
@@ -209,7 +209,7 @@ public final class EmbeddedMember implements UrlDatabase {
             if (current != null && !current.member.closed().isDone()) {
                 throw new IllegalStateException(
                         "The member in " + launch.url.directory() + " is already running. Start it"
-                                + " before the first connection, or call PandoDriver.stop() first.");
+                                + " before the first connection, or call PandoDriver.stop(url) first.");
             }
             return restart(launch).member;
         } finally {
@@ -235,7 +235,7 @@ public final class EmbeddedMember implements UrlDatabase {
         if (launch.starter == Starter.CONNECTION && expectsData && !hasData) {
             throw new IllegalStateException("The directory " + url.directory() + " no longer has the data of the member"
                     + " that ran in it. Check that its disk is mounted, and that it was not moved. To start without"
-                    + " that data, call PandoDriver.stop() first, or restart the application.");
+                    + " that data, call PandoDriver.stop(url) first, or restart the application.");
         }
         if (!hasData && !(launch.options.disk() instanceof ThrowawayDisk)) {
             log.info("The directory {} has no data yet, so a new member starts in it.", url.directory());

@@ -149,7 +149,7 @@ final class ThrowawayDatabase implements UrlDatabase {
         try {
             if (liveRun() != null) {
                 throw new IllegalStateException("The throwaway database is already running. Start it before the first"
-                        + " connection, call PandoDriver.stop() first, or give each one its own name, as in "
+                        + " connection, call PandoDriver.stop(url) first, or give each one its own name, as in "
                         + MemoryName.SHARED_EXAMPLE + ".");
             }
             Run started = begin(url, own);

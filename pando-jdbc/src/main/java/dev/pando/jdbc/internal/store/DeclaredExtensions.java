@@ -52,7 +52,7 @@ public final class DeclaredExtensions {
         if (!uses.isEmpty()) {
             throw new IllegalStateException("The declaration of " + name + " comes too late, because the database in "
                     + uses.iterator().next().directory + " is open. Declare it before the first connection, as in a"
-                    + " static initializer of the main class, or call PandoDriver.stop() first.");
+                    + " static initializer of the main class, or call PandoDriver.stop(url) first.");
         }
         declared = changed;
     }

@@ -143,7 +143,7 @@ final class DriverUrlTest {
             lease=6s                         | found=true                     | found lease
             peers=a,b                        | peers=a,c                      | peers
             tls-dir=tls                      | tls-dir=TLS                    | tls-dir
-            date_class=text                  | lease=5s                       | the date settings
+            date_class=text                  | lease=5s                       | date_class or another date setting
             """)
     void membersOptionsAreComparedByMeaning(String first, String second, String differences) {
         DriverUrl running = parse("data?" + first, new Properties());

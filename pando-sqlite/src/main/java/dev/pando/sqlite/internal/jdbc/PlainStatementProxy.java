@@ -31,6 +31,9 @@ final class PlainStatementProxy extends StatementProxy {
     ResultSet executeQuery(Object[] arguments) throws SQLException {
         Compiled statement = switchTo((String) arguments[0]);
         run(statement, statement.values());
+        if (statement.parsed.kind() == ParsedSql.Kind.OPTIMIZE) {
+            setEmptyResult("optimize"); // SQLite's pragma has this column, and no rows
+        }
         return requireResult();
     }
 

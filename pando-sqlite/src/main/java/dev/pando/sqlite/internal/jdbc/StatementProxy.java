@@ -190,6 +190,10 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
         }
     }
 
+    final void setEmptyResult(String column) throws SQLException {
+        result = new ResultProxy(connections, this, new Rows(List.of(Rows.Column.ofInteger(column)), List.of()));
+    }
+
     /** Returns null if the statement has no result, or that is closed. */
     final @Nullable ResultProxy openResult() {
         return result == null || result.isClosed() ? null : result;
