@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class CallLimits {
     private final DriverEnvironment environment;
 
-    private Duration busyTimeout;
+    private volatile Duration busyTimeout;
     /** 0 means no timeout. */
     private int networkTimeoutMs;
     /** The running call's query timeout; 0 if it has none. */

@@ -11,6 +11,7 @@ import dev.pando.sqlite.internal.jdbc.Rows;
 import dev.pando.sqlite.internal.jdbc.StatementPool;
 import dev.pando.sqlite.internal.transactional.HandlerScope;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -522,6 +523,16 @@ final class DriverBackend implements Backend {
     @Override
     public void setNetworkTimeoutMs(int timeoutMs) {
         limits.setNetworkTimeoutMs(timeoutMs);
+    }
+
+    @Override
+    public int busyTimeoutMs() {
+        return Math.clamp(limits.busyTimeout().toMillis(), 0, Integer.MAX_VALUE);
+    }
+
+    @Override
+    public void setBusyTimeoutMs(int timeoutMs) {
+        limits.setBusyTimeout(Duration.ofMillis(Math.max(0, timeoutMs)));
     }
 
     @Override

@@ -35,7 +35,12 @@ final class UrlDirectory {
 
     /** @param path the text between the prefix and the question mark */
     static Path parse(String path) {
-        if (path.isEmpty() || path.matches("(:resource:|//).*")) {
+        if (path.startsWith(":resource:")) {
+            throw new IllegalArgumentException(NEEDS_DIRECTORY
+                    + ", and not a resource. Keep jdbc:sqlite: for a resource"
+                    + " that is only read. Otherwise copy it to a file, and write " + EXAMPLE + "?import=FILE.");
+        }
+        if (path.isEmpty() || path.startsWith("//")) {
             throw new IllegalArgumentException(NEEDS_DIRECTORY + ", as in " + EXAMPLE + ".");
         }
         if (path.startsWith("~/")) {

@@ -57,7 +57,8 @@ public final class DriverProperties {
             case "cache" -> SettingRule.oneOf("shared", "private");
             case "defer_foreign_keys" ->
                 SettingRule.fixedAt(false, "It ends with each transaction, so run that PRAGMA in the transaction");
-            case "enable_load_extension" -> SettingRule.fixedAt(false, "Declare the functions with Sqlite.function()");
+            case "enable_load_extension" ->
+                SettingRule.fixedAt(false, "Declare the functions with Sqlite.function() or PandoDriver.function()");
             case "hexkey_mode" -> SettingRule.oneOf("NONE", "SSE", "SQLCIPHER");
             case "limit_worker_threads" -> SettingRule.integer();
             case "mode" -> SettingRule.oneOf("ro", "rw", "rwc", "memory").only("rwc", ONLY_READ_WRITE);

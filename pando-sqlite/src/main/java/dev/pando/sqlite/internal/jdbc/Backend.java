@@ -211,6 +211,14 @@ public interface Backend {
 
     default void setNetworkTimeoutMs(int timeoutMs) {}
 
+    /** Returns how long a call waits for other writers. Called by any thread. */
+    default int busyTimeoutMs() {
+        return 0;
+    }
+
+    /** Called by any thread. */
+    default void setBusyTimeoutMs(int timeoutMs) {}
+
     default void close() {}
 
     /** Returns the URL for the metadata, or null for that of the pool's connection. */

@@ -286,10 +286,7 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
     private ResultSet queryMetadata(DatabaseMetaData target, Method method, Object[] arguments) throws SQLException {
         Rows described = connections.backend.describe(new Backend.MetadataCall(method, Arrays.asList(arguments)));
         if (described != null) {
-            children.removeIf(JdbcProxy::isClosed); // a pool keeps its connections for a long time
-            ResultProxy rows = new ResultProxy(connections, null, described);
-            children.add(rows);
-            return rows.proxy;
+            return new PlainStatementProxy(this, connections.pool.connection.createStatement()).adopt(described);
         }
         TrackingConnection driver = connections.pool.connection;
         driver.created = connections.metadataStatements;

@@ -54,7 +54,7 @@ public final class Connections {
         Connections connections = new Connections(backend, pool, new ReentrantLock());
         ConnectionProxy connection = new ConnectionProxy(connections, /* survivesClose= */ false);
         connections.alone = connection;
-        connection.exposed = new DriverConnection(connection.proxy);
+        connection.exposed = new DriverConnection(connection.proxy, backend);
         return connection.exposed;
     }
 

@@ -1,8 +1,11 @@
 package dev.pando.sqlite.internal.jdbc;
 
+import dev.pando.sqlite.internal.sql.PragmaRules;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.util.Map;
+import java.util.Objects;
 import org.sqlite.SQLiteCommitListener;
 import org.sqlite.SQLiteConfig.TransactionMode;
 import org.sqlite.SQLiteConnectionConfig;
@@ -14,7 +17,7 @@ import org.sqlite.core.DB;
 /**
  * The connection that an application gets from Pando's driver. It has sqlite-jdbc's class, because {@code
  * Function.create} rejects any other with a message that Pando cannot change. No SQLite connection belongs to it, so
- * the methods that sqlite-jdbc adds to JDBC fail, and name their replacements. Thread-safe.
+ * most methods that sqlite-jdbc adds to JDBC fail, and name their replacements. Thread-safe.
  */
 final class DriverConnection extends ForwardingConnection {
     private static final String NOT_ALLOWED = "42000";
@@ -29,15 +32,29 @@ final class DriverConnection extends ForwardingConnection {
                     dev.pando.jdbc.PandoDriver.collation("unicode", UnicodeOrder::new);
                 }
             Instead of a BusyHandler, use the option busy_timeout. Instead of a ProgressHandler, use a query timeout. \
-            To copy the database, call PandoDriver.export.""";
+            Instead of DB.backup, run "backup to FILE". Instead of DB.restore, start a new cluster with the option \
+            import.""";
 
     private static final String USE_JDBC = "Use plain JDBC.";
-    private static final String USE_URL = "Put settings such as busy_timeout into the URL.";
+    private static final String USE_URL = "Put settings such as date_class and transaction_mode into the URL. To"
+            + " choose the mode of one transaction, call setReadOnly(true) or run BEGIN IMMEDIATE.";
     private static final String USE_TRIGGER = "Let a trigger record the changes in a table.";
     private static final String USE_FILE = "Use PandoDriver.export, or the option import.";
 
-    DriverConnection(Connection target) throws SQLException {
+    /** The limits that {@code SQLiteConfig.apply} sets by default, and which every member therefore has. */
+    private static final Map<SQLiteLimits, Integer> DEFAULT_LIMITS = Map.of(
+            SQLiteLimits.SQLITE_LIMIT_ATTACHED, 10,
+            SQLiteLimits.SQLITE_LIMIT_COLUMN, 2_000,
+            SQLiteLimits.SQLITE_LIMIT_FUNCTION_ARG, 100,
+            SQLiteLimits.SQLITE_LIMIT_LENGTH, 1_000_000_000,
+            SQLiteLimits.SQLITE_LIMIT_PAGE_COUNT, 1_073_741_823,
+            SQLiteLimits.SQLITE_LIMIT_SQL_LENGTH, 1_000_000);
+
+    private final Backend backend;
+
+    DriverConnection(Connection target, Backend backend) throws SQLException {
         super(target);
+        this.backend = backend;
     }
 
     /** {@code Function.create} and its like call this method, and their callers expect an {@link SQLException}. */
@@ -99,22 +116,29 @@ final class DriverConnection extends ForwardingConnection {
 
     @Override
     public String getUrl() {
-        throw unsupported("getUrl", USE_JDBC);
+        return Objects.requireNonNull(backend.url());
     }
 
     @Override
     public int getBusyTimeout() {
-        throw unsupported("getBusyTimeout", USE_URL);
+        return backend.busyTimeoutMs();
     }
 
     @Override
-    public void setBusyTimeout(int timeoutMs) throws SQLException {
-        throw refusal("setBusyTimeout", USE_URL);
+    public void setBusyTimeout(int timeoutMs) {
+        backend.setBusyTimeoutMs(timeoutMs);
     }
 
+    /** Accepts a call that changes nothing. SQLite ignores a negative value, and Pando never allows {@code ATTACH}. */
     @Override
     public void setLimit(SQLiteLimits limit, int value) throws SQLException {
-        throw refusal("setLimit", USE_JDBC);
+        boolean isDefault = value == DEFAULT_LIMITS.getOrDefault(limit, -1);
+        if (isDefault || value < 0 || limit == SQLiteLimits.SQLITE_LIMIT_ATTACHED) {
+            return;
+        }
+        throw new SQLFeatureNotSupportedException(
+                "Pando does not support setLimit(" + limit + ", " + value + "). " + PragmaRules.SAME_LIMITS + ".",
+                NOT_ALLOWED);
     }
 
     @Override

@@ -61,6 +61,9 @@ abstract class JdbcProxy<T> implements InvocationHandler {
         return type == ResultSet.class;
     }
 
+    /** Opens this closed object again, if the method allows that. */
+    void reopenFor(Method method) {}
+
     @Nullable Object callWhenClosed(Method method) throws SQLException {
         throw new SQLException("The " + type.getSimpleName() + " is closed.");
     }
@@ -144,6 +147,9 @@ abstract class JdbcProxy<T> implements InvocationHandler {
             }
             default -> {
                 connections.requireUsable();
+                if (isClosed()) {
+                    reopenFor(method);
+                }
                 yield isClosed() ? callWhenClosed(method) : guard(method, arguments, /* closes= */ false);
             }
         };

@@ -1,5 +1,6 @@
 package dev.pando.sqlite.internal.jdbc;
 
+import java.lang.reflect.Method;
 import java.sql.BatchUpdateException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -17,6 +18,15 @@ final class PlainStatementProxy extends StatementProxy {
 
     PlainStatementProxy(ConnectionProxy connection, Statement options) {
         super(connection, options, Statement.class);
+    }
+
+    /** sqlite-jdbc runs new SQL on a closed statement, and so does Pando's driver. */
+    @Override
+    void reopenFor(Method method) {
+        boolean runsNewSql = method.getName().startsWith("execute") && method.getParameterCount() > 0;
+        if (runsNewSql && connections.turns != null && !connection.isClosed()) {
+            reopen();
+        }
     }
 
     @Override

@@ -34,10 +34,19 @@ final class PreparedStatementProxy extends StatementProxy {
         }
         return switch (name) {
             case "clearParameters" -> forward(statement, method, arguments);
-            case "getMetaData" -> viewOf(ResultSetMetaData.class, statement.getMetaData());
+            case "getMetaData" -> metadata();
             case "getParameterMetaData" -> viewOf(ParameterMetaData.class, statement);
             default -> super.call(method, arguments);
         };
+    }
+
+    /** As in sqlite-jdbc, the types depend on the current row while a result is open. */
+    private ResultSetMetaData metadata() throws SQLException {
+        ResultSetMetaData declared = statement.getMetaData();
+        return view(ResultSetMetaData.class, (method, arguments) -> {
+            ResultProxy current = openResult();
+            return current == null ? forward(declared, method, arguments) : current.describe(method, arguments);
+        });
     }
 
     @Override

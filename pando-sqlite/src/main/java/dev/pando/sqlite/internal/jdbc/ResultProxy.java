@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * because SQLite sets no savepoint while a write is open.
  */
 final class ResultProxy extends JdbcProxy<ResultSet> {
-    private final Cursor cursor;
+    private Cursor cursor;
+
     /** What remains of a cursor that has closed itself after its last row; otherwise null. */
     private @Nullable Rows end;
 
@@ -21,7 +22,7 @@ final class ResultProxy extends JdbcProxy<ResultSet> {
     /** Null once the application has used the result. */
     private @Nullable Runnable ifIgnored;
 
-    /** Null for a result of the database's metadata. */
+    /** Null for a handler's result of the database's metadata. */
     private final @Nullable StatementProxy statement;
 
     private volatile boolean isClosed;
@@ -34,6 +35,15 @@ final class ResultProxy extends JdbcProxy<ResultSet> {
 
     ResultProxy(Connections connections, @Nullable StatementProxy statement, Rows rows) throws SQLException {
         this(connections, statement, new BufferedResult(rows, connections.pool));
+    }
+
+    /** Shows other rows, after {@link #discard}. */
+    void reopen(Cursor rows) {
+        cursor = rows;
+        end = null;
+        standIn = null;
+        ifIgnored = null;
+        isClosed = false;
     }
 
     /** Sets what to do if the result is closed before the application has used it. */
@@ -91,7 +101,7 @@ final class ResultProxy extends JdbcProxy<ResultSet> {
     }
 
     /** Handles a call of the result's metadata. */
-    private @Nullable Object describe(Method method, Object[] arguments) throws SQLException {
+    @Nullable Object describe(Method method, Object[] arguments) throws SQLException {
         return forward(target().getMetaData(), method, arguments);
     }
 

@@ -4,6 +4,7 @@ import dev.pando.sqlite.internal.changes.Setting;
 import java.lang.reflect.Method;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.util.Arrays;
 import java.util.List;
@@ -20,7 +21,12 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
     /** A statement of the driver that never runs. It validates and keeps options such as the fetch size. */
     private final Statement options;
 
+    /** The result of the latest run; null if that has none. */
     private @Nullable ResultProxy result;
+
+    /** Shows each result in turn, because applications of sqlite-jdbc read new rows through an earlier reference. */
+    private @Nullable ResultProxy reusedResult;
+
     private @Nullable ResultProxy keys;
     private @Nullable Long generatedKey;
     private long updateCount = -1;
@@ -67,6 +73,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
             case "getGeneratedKeys" -> generatedKeys();
             case "getConnection" -> connection.exposed;
             case "getMoreResults" -> {
+                requireClosingOfResult(arguments);
                 clearResult();
                 yield false;
             }
@@ -85,6 +92,14 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
             }
             default -> forward(options, method, arguments);
         };
+    }
+
+    /** Checks the argument of {@code getMoreResults}, if it has one. */
+    private static void requireClosingOfResult(Object[] arguments) throws SQLException {
+        if (arguments.length > 0 && !arguments[0].equals(Statement.CLOSE_CURRENT_RESULT)) {
+            throw new SQLFeatureNotSupportedException(
+                    "getMoreResults supports only CLOSE_CURRENT_RESULT, but got " + arguments[0] + ".");
+        }
     }
 
     static int[] toInts(long[] counts) {
@@ -116,9 +131,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
         if (statement.parsed.kind() == ParsedSql.Kind.SELECT) {
             Backend.Opened opened = backend.open(statement, values, maxRows);
             Cursor cursor = opened.cursor();
-            result = cursor != null
-                    ? new ResultProxy(connections, this, cursor)
-                    : new ResultProxy(connections, this, Objects.requireNonNull(opened.rows()));
+            result = cursor != null ? show(cursor) : show(Objects.requireNonNull(opened.rows()));
             result.ifIgnored(backend.ifResultIsIgnored());
             return 0;
         }
@@ -127,10 +140,36 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
         if (rows == null) {
             updateCount = backend.changedRows();
         } else {
-            result = new ResultProxy(connections, this, rows.limitedTo(maxRows));
+            result = show(rows.limitedTo(maxRows));
             result.ifIgnored(backend.ifResultIsIgnored());
         }
         return outcome.totalChanges();
+    }
+
+    private ResultProxy show(Rows rows) throws SQLException {
+        return show(new BufferedResult(rows, connections.pool));
+    }
+
+    private ResultProxy show(Cursor cursor) {
+        if (reusedResult == null) {
+            reusedResult = new ResultProxy(connections, this, cursor);
+        } else {
+            reusedResult.reopen(cursor);
+        }
+        return reusedResult;
+    }
+
+    /** Makes rows of the database's metadata the result of this new statement, which closes with them. */
+    final ResultSet adopt(Rows rows) throws SQLException {
+        options.closeOnCompletion();
+        result = show(rows);
+        connection.children.add(this);
+        return result.proxy;
+    }
+
+    /** Returns null unless the latest run has a result that is still open. */
+    final @Nullable ResultProxy openResult() {
+        return result == null || result.isClosed() ? null : result;
     }
 
     private Backend.Result runToEnd(Compiled statement, List<@Nullable Object> values) throws SQLException {
@@ -242,6 +281,11 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
         if (closed.equals(result) && options.isCloseOnCompletion()) {
             close();
         }
+    }
+
+    final void reopen() {
+        isClosed = false;
+        connection.children.add(this);
     }
 
     @Override
