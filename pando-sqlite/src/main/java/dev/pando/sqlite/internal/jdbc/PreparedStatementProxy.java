@@ -34,16 +34,19 @@ final class PreparedStatementProxy extends StatementProxy {
         }
         return switch (name) {
             case "clearParameters" -> forward(statement, method, arguments);
-            case "getMetaData" -> view(ResultSetMetaData.class, this::describe);
+            case "getMetaData" -> metadata();
             case "getParameterMetaData" -> viewOf(ParameterMetaData.class, statement);
             default -> super.call(method, arguments);
         };
     }
 
-    /** As in sqlite-jdbc, the types of expressions follow the row of an open result. */
-    private @Nullable Object describe(Method method, Object[] arguments) throws SQLException {
-        ResultProxy open = openResult();
-        return open == null ? forward(statement.getMetaData(), method, arguments) : open.describe(method, arguments);
+    /** As in sqlite-jdbc, the types depend on the current row while a result is open. */
+    private ResultSetMetaData metadata() throws SQLException {
+        ResultSetMetaData declared = statement.getMetaData();
+        return view(ResultSetMetaData.class, (method, arguments) -> {
+            ResultProxy current = openResult();
+            return current == null ? forward(declared, method, arguments) : current.describe(method, arguments);
+        });
     }
 
     @Override
