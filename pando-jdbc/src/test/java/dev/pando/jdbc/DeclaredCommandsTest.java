@@ -196,7 +196,7 @@ final class DeclaredCommandsTest {
 
             assertThat(running).isNotDone();
             endless.cancel();
-            assertThatThrownBy(running::get).hasMessageContaining("cancelled");
+            Sql.failsWith(Sql.CANCELLED, running);
         }
     }
 
