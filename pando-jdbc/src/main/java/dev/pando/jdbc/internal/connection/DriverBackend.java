@@ -198,7 +198,8 @@ final class DriverBackend implements Backend {
 
     @Override
     public Opened open(Compiled statement, List<@Nullable Object> values, long maxRows) throws SQLException {
-        String sql = OwnTables.hideIn(PragmaTables.replaceIn(statement.parsed.text(), this::ownPragma));
+        String sql = OwnTables.hideIn(
+                PragmaTables.replaceIn(statement.parsed.text(), name -> ownPragmaTable(name, statement.parsed)));
         if (temporary.areNeededBy(statement.parsed)) { // a cursor would keep the private reader on its state
             return new Opened(null, readWhole(Step.reading(sql, values, maxRows, files), /* needsTemporary= */ true));
         }
@@ -236,6 +237,17 @@ final class DriverBackend implements Backend {
                 .rows();
     }
 
+    /** Like {@link #ownPragma}, but also returns an empty value if the application has a table of that name. */
+    private Optional<Rows> ownPragmaTable(String name, ParsedSql query) throws SQLException {
+        Optional<Rows> own = ownPragma(name);
+        if (own.isEmpty()) {
+            return own;
+        }
+        Step<Boolean> lookUp = (pool, backend) -> new TemporarySchema(pool, backend).hasTable("pragma_" + name);
+        boolean isHidden = run(reading(lookUp, temporary.areNeededBy(query), locksForReads()));
+        return isHidden ? Optional.empty() : own;
+    }
+
     /** Returns what a pragma reports, or an empty value if the database itself reports it. */
     private Optional<Rows> ownPragma(String name) throws SQLException {
         if (!name.equals("data_version")) {
@@ -260,7 +272,7 @@ final class DriverBackend implements Backend {
             throw DB.newSQLException(Codes.SQLITE_BUSY, "Commit or roll back this connection's writes before a backup");
         }
         Step<Result> naming = Step.reading(statement.parsed.text(), values, 0, files);
-        Work<Result> read = current -> current.read(naming, /* locks= */ false);
+        Work<Result> read = reading(naming, temporary.areNeededBy(statement.parsed), /* locks= */ false);
         Result name = isStarted() ? run(read) : runAlone(read);
         CopyTarget.write(
                 Objects.requireNonNull(name.rows()).values().getFirst().getFirst(),
@@ -359,6 +371,7 @@ final class DriverBackend implements Backend {
     public void set(Setting setting, boolean isOn) {
         if (isInTransaction) {
             defer(backend -> backend.set(setting, isOn));
+            openTransaction().temporary.set(setting, isOn);
             pragmas.setInTransaction(setting, isOn);
         }
         pragmas.set(setting, isOn);

@@ -225,6 +225,9 @@ final class SqlTransaction implements Draft.Owner {
             reads.begin(snapshot);
             life.note(Access.SNAPSHOT);
         }
+        if (temporary.hasWritten()) {
+            temporary.counters().accept(snapshot);
+        }
         return snapshot;
     }
 
@@ -479,7 +482,11 @@ final class SqlTransaction implements Draft.Owner {
 
     /** Throws only for a violated constraint, which the application may still correct. Any other failure fails the commit. */
     void checkDeferred() throws SQLException {
-        if (life.access() != Access.WRITTEN || failure != null || !start.hasForeignKeys()) {
+        if (failure != null || !start.hasForeignKeys()) {
+            return;
+        }
+        temporary.checkDeferred();
+        if (life.access() != Access.WRITTEN) {
             return;
         }
         StepResult<Boolean> outcome;

@@ -10,27 +10,45 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteErrorCode;
+import org.sqlite.core.DB;
 
 /** Lists, copies and drops the application's temporary objects on one SQLite connection. */
 record TemporarySchema(StatementPool pool, Backend backend) {
-    private static final String OBJECTS = "SELECT type, name, sql FROM sqlite_temp_schema WHERE sql NOT NULL"
+    private static final String OBJECTS = "SELECT type, name, tbl_name, sql FROM sqlite_temp_schema WHERE sql NOT NULL"
             + " AND name NOT GLOB 'sqlite_*' AND name NOT GLOB 'pando_key_*' ORDER BY rowid";
     private static final String KIND = "SELECT type, wr FROM pragma_table_list WHERE schema = 'temp' AND name = ?";
     private static final String COLUMNS = "SELECT name, hidden FROM pragma_table_xinfo(?, 'temp')";
+    private static final String NAMED =
+            "SELECT 1 FROM (SELECT name, type FROM main.sqlite_schema UNION ALL SELECT name, type"
+                    + " FROM sqlite_temp_schema) WHERE type IN ('table', 'view') AND name = ? COLLATE NOCASE";
+    private static final String PARENTS = "SELECT s.name FROM pragma_foreign_key_list(?, 'temp') k"
+            + " JOIN sqlite_temp_schema s ON s.name = k.\"table\" COLLATE NOCASE";
+    private static final String ORPHAN = "SELECT 1 FROM pragma_foreign_key_check(?, 'temp') LIMIT 1";
     private static final List<String> ROW_ID_NAMES = List.of("_rowid_", "rowid", "oid");
 
     /**
      * A temporary table, index, view or trigger.
      *
+     * @param table the table of an index or a trigger; otherwise the name
      * @param sql the definition as SQLite stores it, which lacks the word {@code TEMP}
      */
-    record Definition(String type, String name, String sql) {
+    record Definition(String type, String name, String table, String sql) {
+        boolean hasAutoincrement() {
+            return isTableWith("AUTOINCREMENT");
+        }
+
+        private boolean isTableWith(String keyword) {
+            return isTable() && SqlText.statements(sql).getFirst().contains(keyword);
+        }
+
         boolean isTrigger() {
             return type.equals("trigger");
         }
@@ -53,15 +71,15 @@ record TemporarySchema(StatementPool pool, Backend backend) {
     /** Returns the objects in the order of their creation. */
     List<Definition> definitions() throws SQLException {
         return query(OBJECTS).stream()
-                .map(row -> new Definition(textOf(row, 0), textOf(row, 1), textOf(row, 2)))
+                .map(row -> new Definition(textOf(row, 0), textOf(row, 1), textOf(row, 2), textOf(row, 3)))
                 .toList();
     }
 
     /** Throws if {@link #copyTo} would lose a part of an object, or {@link #dropAll} would leave one. */
     void requireMovable() throws SQLException {
         for (Definition object : definitions()) {
-            boolean counts = SqlText.statements(object.sql).getFirst().contains("AUTOINCREMENT");
-            if (object.isTable() && (counts || textOf(kindOf(object), 0).equals("shadow"))) {
+            boolean isShadow = object.isTable() && textOf(kindOf(object), 0).equals("shadow");
+            if (isShadow || object.hasAutoincrement()) {
                 throw Errors.immovable(object.name);
             }
         }
@@ -71,20 +89,64 @@ record TemporarySchema(StatementPool pool, Backend backend) {
         return query(KIND, table.name).getFirst();
     }
 
-    /** Copies all objects apart from the triggers, which the caller {@linkplain #create creates} afterwards. */
-    void copyTo(TemporarySchema target) throws SQLException {
+    /** Returns whether the database or the temporary schema has a table or a view of some name. */
+    boolean hasTable(String name) throws SQLException {
+        return !query(NAMED, name).isEmpty();
+    }
+
+    /** Throws if a table whose foreign keys may be deferred has a row without a parent. */
+    void checkDeferred(boolean defersAll) throws SQLException {
         for (Definition object : definitions()) {
-            if (!object.isTrigger()) {
-                target.create(object);
-            }
-            if (object.isTable() && textOf(kindOf(object), 0).equals("table")) {
-                copyRows(object, target);
+            boolean mayDefer = object.isTableWith(defersAll ? "REFERENCES" : "DEFERRED");
+            if (mayDefer && !query(ORPHAN, object.name).isEmpty()) {
+                throw DB.newSQLException(
+                        SQLiteErrorCode.SQLITE_CONSTRAINT_FOREIGNKEY.code, "FOREIGN KEY constraint failed");
             }
         }
     }
 
-    void create(Definition object) throws SQLException {
-        write(object.creation(), List.of());
+    /** Copies all objects apart from the triggers, which the caller {@linkplain #createTrigger creates} afterwards. */
+    void copyTo(TemporarySchema target) throws SQLException {
+        for (Definition object : definitions()) {
+            if (!object.isTrigger()) {
+                target.write(object.creation(), List.of());
+            }
+        }
+        for (Definition table : tablesWithParentsFirst()) {
+            if (textOf(kindOf(table), 0).equals("table")) {
+                copyRows(table, target);
+            }
+        }
+    }
+
+    /** Omits a trigger whose table another connection has dropped or renamed. SQLite ignores such a trigger too. */
+    void createTrigger(Definition trigger) throws SQLException {
+        if (hasTable(trigger.table)) {
+            write(trigger.creation(), List.of());
+        }
+    }
+
+    /** Returns the tables in an order that their foreign keys allow, unless those form a cycle. */
+    private List<Definition> tablesWithParentsFirst() throws SQLException {
+        Map<String, Definition> unvisited = new LinkedHashMap<>();
+        definitions().stream().filter(Definition::isTable).forEach(table -> unvisited.put(table.name, table));
+        List<Definition> ordered = new ArrayList<>();
+        for (String name : List.copyOf(unvisited.keySet())) {
+            addAfterParents(name, unvisited, ordered);
+        }
+        return ordered;
+    }
+
+    private void addAfterParents(String name, Map<String, Definition> unvisited, List<Definition> ordered)
+            throws SQLException {
+        Definition table = unvisited.remove(name);
+        if (table == null) {
+            return;
+        }
+        for (List<@Nullable Object> parent : query(PARENTS, name)) {
+            addAfterParents(textOf(parent, 0), unvisited, ordered);
+        }
+        ordered.add(table);
     }
 
     private void copyRows(Definition table, TemporarySchema target) throws SQLException {
@@ -128,13 +190,13 @@ record TemporarySchema(StatementPool pool, Backend backend) {
         return stored;
     }
 
-    /** Drops the triggers first, because a cascade could fire them. */
+    /** Drops the triggers first, because a cascade could fire them. An index goes with its table. */
     void dropAll() throws SQLException {
-        List<Definition> objects = definitions().reversed();
-        List<Definition> ordered = Stream.concat(
-                        objects.stream().filter(Definition::isTrigger),
-                        objects.stream().filter(object -> !object.isTrigger()))
-                .toList();
+        List<Definition> objects = definitions();
+        List<Definition> ordered = new ArrayList<>();
+        objects.stream().filter(Definition::isTrigger).forEach(ordered::add);
+        objects.stream().filter(object -> object.type.equals("view")).forEach(ordered::add);
+        ordered.addAll(tablesWithParentsFirst().reversed());
         for (Definition object : ordered) {
             write("DROP " + object.type + " IF EXISTS temp." + SqlText.quote(object.name), List.of());
         }

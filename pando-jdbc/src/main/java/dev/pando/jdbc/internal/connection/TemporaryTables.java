@@ -127,12 +127,18 @@ final class TemporaryTables implements AutoCloseable {
         current.pool().clear();
         try {
             List<TemporarySchema.Definition> objects = new TemporarySchema(current.pool(), current).definitions();
-            names = objects.stream().flatMap(object -> partsOf(object.name())).collect(Collectors.toSet());
+            names = objects.stream().flatMap(TemporaryTables::namesOf).collect(Collectors.toSet());
             hasTriggers = objects.stream().anyMatch(TemporarySchema.Definition::isTrigger);
         } catch (SQLException e) {
             current.close();
             limits.closeFor(Errors.lostTemporaryTables());
         }
+    }
+
+    /** A table with {@code AUTOINCREMENT} brings a {@code sqlite_sequence}, which hides that of the database. */
+    private static Stream<String> namesOf(TemporarySchema.Definition object) {
+        Stream<String> own = partsOf(object.name());
+        return object.hasAutoincrement() ? Stream.concat(own, Stream.of("SQLITE_SEQUENCE")) : own;
     }
 
     /** A name with doubled quotes consists of several tokens. */

@@ -2,11 +2,14 @@ package dev.pando.jdbc.internal.connection;
 
 import dev.pando.jdbc.internal.store.Head;
 import dev.pando.jdbc.internal.store.PrivateReader;
+import dev.pando.sqlite.internal.changes.Setting;
 import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.jdbc.StatementPool;
 import dev.pando.sqlite.internal.transactional.Recording;
 import java.sql.SQLException;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +27,9 @@ final class TemporaryWork {
 
     private final TemporaryTables tables;
     private final Recording.State start;
+
+    /** The settings that the transaction has switched since its start. */
+    private final Map<Setting, Boolean> settings = new EnumMap<>(Setting.class);
 
     /** The reader on which this transaction is open; null if there is none. */
     private @Nullable PrivateReader pinned;
@@ -65,6 +71,7 @@ final class TemporaryWork {
         PrivateReader reader = tables.reader();
         Head head = reader.begin(start);
         pinned = reader;
+        settings.forEach(reader::set);
         for (int depth = 0; depth < savepoints; depth++) {
             reader.control("SAVEPOINT pando_" + depth);
         }
@@ -125,12 +132,30 @@ final class TemporaryWork {
         }
     }
 
-    /** Returns an action that gives the draft the counters which the writes on the reader have left. */
+    /** Returns an action that gives a snapshot or the draft the counters which the writes on the reader have left. */
     Consumer<Backend> counters() {
         PrivateReader reader = Objects.requireNonNull(pinned);
         long lastRowId = reader.lastRowId();
         long changedRows = reader.changedRows();
-        return draft -> draft.setCounters(lastRowId, changedRows);
+        return other -> other.setCounters(lastRowId, changedRows);
+    }
+
+    void set(Setting setting, boolean isOn) {
+        if (setting == Setting.DEFER_FOREIGN_KEYS && !isOn) {
+            return; // SQLite would forget the pending violations
+        }
+        settings.put(setting, isOn);
+        if (pinned != null) {
+            pinned.set(setting, isOn);
+        }
+    }
+
+    /** Throws if the writes on the reader violate a deferred constraint. After a loan, the draft checks that. */
+    void checkDeferred() throws SQLException {
+        if (pinned != null && hasWritten && !isLent()) {
+            boolean defersAll = settings.containsKey(Setting.DEFER_FOREIGN_KEYS);
+            new TemporarySchema(pinned.pool(), pinned).checkDeferred(defersAll);
+        }
     }
 
     // Savepoints, which the draft has too
@@ -181,7 +206,7 @@ final class TemporaryWork {
             TemporarySchema drafted = new TemporarySchema(pool, draft);
             own.copyTo(drafted);
             for (TemporarySchema.Definition trigger : triggersOf(own)) {
-                drafted.create(trigger);
+                drafted.createTrigger(trigger);
             }
             draft.setCounters(lastRowId, changedRows);
             return true;
@@ -233,7 +258,7 @@ final class TemporaryWork {
     private void adopt(Returned result) throws SQLException {
         tables.replaceWith(result.reader);
         for (TemporarySchema.Definition trigger : result.triggers) {
-            new TemporarySchema(result.reader.pool(), result.reader).create(trigger);
+            new TemporarySchema(result.reader.pool(), result.reader).createTrigger(trigger);
         }
         tables.refresh();
     }

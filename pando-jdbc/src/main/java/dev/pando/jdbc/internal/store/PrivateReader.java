@@ -9,13 +9,12 @@ import dev.pando.sqlite.internal.jdbc.ParsedSql;
 import dev.pando.sqlite.internal.jdbc.Rows;
 import dev.pando.sqlite.internal.jdbc.StatementPool;
 import dev.pando.sqlite.internal.transactional.Recording;
+import dev.pando.sqlite.internal.transactional.engine.ChangeCounters;
 import dev.pando.sqlite.internal.transactional.engine.SqlClassifier;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.sqlite.SQLiteUpdateListener;
 import org.sqlite.core.DB;
 
 /**
@@ -28,12 +27,10 @@ public final class PrivateReader implements Backend, AutoCloseable {
     private final SnapshotReader reader;
     private final Link link;
     private final BooleanSupplier shouldStop;
+    private final ChangeCounters counters;
 
     /** The settings and the counters of the application's connection. */
     private Recording.State state = new Recording.State(false, 0, 0, 0);
-
-    /** The running write; null if there is none. */
-    private @Nullable ParsedSql writing;
 
     private volatile boolean isInTransaction;
     private volatile long usedNanos = System.nanoTime();
@@ -47,17 +44,11 @@ public final class PrivateReader implements Backend, AutoCloseable {
             touch();
             return isClosed || shouldStop.getAsBoolean();
         };
-        reader.lendTo(state, this.shouldStop);
+        this.counters = new ChangeCounters(link);
+        reader.define("changes", counters::visibleChanges);
         link.onRollback(() -> isInTransaction = false);
-        link.connection.addUpdateListener(this::onUpdate);
-    }
-
-    /** The reader replaces {@code last_insert_rowid()}, so it must follow the inserts itself. */
-    private void onUpdate(SQLiteUpdateListener.Type change, String database, String table, long rowId) {
-        boolean isNamed = writing != null && writing.names().contains(table.toUpperCase(Locale.ROOT));
-        if (change == SQLiteUpdateListener.Type.INSERT && isNamed) {
-            setCounters(rowId, state.changedRows());
-        }
+        link.run("ATTACH 'file:pando?mode=memory' AS pando_local");
+        link.run("CREATE TABLE pando_local.pando_reset (id INTEGER PRIMARY KEY, one UNIQUE)");
     }
 
     public StatementPool pool() {
@@ -66,7 +57,7 @@ public final class PrivateReader implements Backend, AutoCloseable {
 
     /** Begins a transaction on the applied state, and returns that state. */
     public Head begin(Recording.State connection) throws SQLException {
-        return read(() -> {
+        return runChecked(() -> {
             useSettingsOf(connection);
             reader.pin(/* changes= */ 0);
             isInTransaction = true;
@@ -84,8 +75,22 @@ public final class PrivateReader implements Backend, AutoCloseable {
                 link.set(setting.assignment(setting.isOnIn(connection.settings())));
             }
         }
+        if (connection.lastRowId() != state.lastRowId()) { // only an insert can set SQLite's own value
+            link.run("REPLACE INTO pando_local.pando_reset VALUES (?, 1)", connection.lastRowId());
+        }
         state = connection;
-        reader.lendTo(state, shouldStop);
+    }
+
+    /** Switches a setting inside a transaction. A failure closes this reader. */
+    @Override
+    public void set(Setting setting, boolean isOn) {
+        try {
+            link.set(setting.assignment(isOn));
+        } catch (RuntimeException e) {
+            close();
+        }
+        int settings = setting.switchedIn(state.settings(), isOn);
+        state = new Recording.State(state.hasForeignKeys(), settings, state.lastRowId(), state.changedRows());
     }
 
     /** Keeps the transaction from counting as forgotten. Called by any thread. */
@@ -106,6 +111,18 @@ public final class PrivateReader implements Backend, AutoCloseable {
     /** Throws if this reader is {@linkplain #isClosed closed}, whatever the call has returned. */
     @Override
     public <T> T read(Call<T> call) throws SQLException {
+        reader.lendTo(state, shouldStop);
+        try {
+            return runChecked(() -> {
+                counters.startStatement(state.changedRows());
+                return call.run();
+            });
+        } finally {
+            reader.endLoan(); // a timeout must not interrupt this reader's own statements
+        }
+    }
+
+    private <T> T runChecked(Call<T> call) throws SQLException {
         touch();
         requireOpen();
         try {
@@ -135,17 +152,18 @@ public final class PrivateReader implements Backend, AutoCloseable {
     public Result write(Compiled statement, List<@Nullable Object> values, Runnable rollBack) throws SQLException {
         ParsedSql sql = statement.parsed;
         DB database = link.connection.getDatabase();
-        writing = sql;
         try {
-            return read(() -> {
-                long totalBefore = database.total_changes();
+            Result result = read(() -> {
                 Rows rows = statement.readAll(values);
                 if (sql.isDml()) {
                     setCounters(state.lastRowId(), database.changes());
                 }
-                return new Result(rows, database.total_changes() - totalBefore);
+                return new Result(rows, counters.totalSinceStart());
             });
+            noteLastRowId();
+            return result;
         } catch (SQLException e) {
+            noteLastRowId();
             if (sql.isDml()) {
                 setCounters(state.lastRowId(), 0);
             }
@@ -154,11 +172,15 @@ public final class PrivateReader implements Backend, AutoCloseable {
             }
             throw e;
         } finally {
-            writing = null;
             if (!sql.isDml()) {
                 pool().clear();
             }
         }
+    }
+
+    private void noteLastRowId() throws SQLException {
+        long lastRowId = runChecked(() -> link.count("SELECT last_insert_rowid()"));
+        setCounters(lastRowId, state.changedRows());
     }
 
     @Override
@@ -174,7 +196,6 @@ public final class PrivateReader implements Backend, AutoCloseable {
     @Override
     public void setCounters(long lastRowId, long changedRows) {
         state = new Recording.State(state.hasForeignKeys(), state.settings(), lastRowId, changedRows);
-        reader.lendTo(state, shouldStop);
     }
 
     /** Runs a statement that sets, releases or rolls back to a savepoint. A failure closes this reader. */
@@ -190,7 +211,7 @@ public final class PrivateReader implements Backend, AutoCloseable {
 
     @Override
     public void commit() throws SQLException {
-        boolean unused = read(() -> {
+        boolean unused = runChecked(() -> {
             link.execute("COMMIT");
             return true;
         });

@@ -95,6 +95,11 @@ public final class Snapshot implements Backend {
         }
     }
 
+    @Override
+    public void setCounters(long lastRowId, long changedRows) {
+        reader.setCounters(lastRowId, changedRows);
+    }
+
     public void addUser() {
         users++;
     }

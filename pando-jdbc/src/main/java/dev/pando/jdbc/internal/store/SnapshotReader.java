@@ -40,8 +40,6 @@ final class SnapshotReader {
         this.openedAtReloads = openedAtReloads;
         this.pool = new StatementPool(link.connection, SqlClassifier::classify, MAX_IDLE_SQL_CHARS);
         link.set("foreign_keys = OFF"); // a write is compiled here too, and its own connection may have them off
-        define("last_insert_rowid", () -> borrowerState.lastRowId());
-        define("changes", () -> borrowerState.changedRows());
         try {
             link.interruptWhen(STEPS_PER_CHECK, () -> shouldStop.getAsBoolean());
         } catch (SQLException e) {
@@ -49,7 +47,15 @@ final class SnapshotReader {
         }
     }
 
-    private void define(String name, LongSupplier value) {
+    /** Returns a reader that reports the counters of each borrower instead of SQLite's own. */
+    static SnapshotReader shared(Link link, long openedAtReloads) {
+        SnapshotReader reader = new SnapshotReader(link, openedAtReloads);
+        reader.define("last_insert_rowid", () -> reader.borrowerState.lastRowId());
+        reader.define("changes", () -> reader.borrowerState.changedRows());
+        return reader;
+    }
+
+    void define(String name, LongSupplier value) {
         SqlFunction function = new SqlFunction() {
             @Override
             protected void xFunc() throws SQLException {
@@ -63,6 +69,11 @@ final class SnapshotReader {
     void lendTo(Recording.State state, BooleanSupplier stopCheck) {
         borrowerState = state;
         shouldStop = stopCheck;
+    }
+
+    void setCounters(long lastRowId, long changedRows) {
+        borrowerState =
+                new Recording.State(borrowerState.hasForeignKeys(), borrowerState.settings(), lastRowId, changedRows);
     }
 
     void endLoan() {

@@ -89,7 +89,7 @@ public final class Snapshots {
             }
             Link.closeQuietly(pooled.link);
         }
-        return new SnapshotReader(opener.get(), reloads);
+        return SnapshotReader.shared(opener.get(), reloads);
     }
 
     private synchronized @Nullable SnapshotReader pollIdle() {

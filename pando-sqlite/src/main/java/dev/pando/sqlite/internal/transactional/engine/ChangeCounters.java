@@ -4,8 +4,8 @@ import dev.pando.sqlite.internal.connection.Link;
 import java.sql.SQLException;
 
 /**
- * Reads SQLite's counts of changed rows, and hides the store's own statements from a handler's {@code changes()}. Runs
- * on the state machine thread.
+ * Reads SQLite's counts of changed rows, and hides the store's own statements from a handler's {@code changes()}. One
+ * thread uses it at a time.
  */
 public final class ChangeCounters {
     private final Link link;
@@ -16,7 +16,7 @@ public final class ChangeCounters {
     private long changesAtStart;
     private long totalAtStart;
 
-    ChangeCounters(Link link) {
+    public ChangeCounters(Link link) {
         this.link = link;
     }
 
@@ -30,7 +30,7 @@ public final class ChangeCounters {
      * Returns the result of {@code changes()} for the handler. SQLite's own count may be that of one of the store's
      * statements, until the running statement or a step of its triggers has changed it.
      */
-    long visibleChanges() {
+    public long visibleChanges() {
         return changes() == changesAtStart && totalSinceStart() == 0 ? ofHandler : changes();
     }
 
