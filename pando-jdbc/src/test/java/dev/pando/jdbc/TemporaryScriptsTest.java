@@ -2,7 +2,9 @@ package dev.pando.jdbc;
 
 import static dev.pando.jdbc.Sql.rows;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.pando.jdbc.internal.connection.MemberDatabase;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -17,6 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 @Tag("real-clock")
 final class TemporaryScriptsTest {
+    private static final String SHARED = "jdbc:pando:file:temporary-scripts?mode=memory&cache=shared";
+
     /** Starts a line that runs on a second connection. */
     private static final String OTHER = "other: ";
 
@@ -153,11 +157,54 @@ final class TemporaryScriptsTest {
         assertThat(dir.toFile().list()).containsExactly("own.db");
     }
 
+    @Test
+    void migrationSeesItsOtherConnectionUntilItWritesATemporaryTable() throws SQLException {
+        try (Connection db = DriverManager.getConnection(SHARED);
+                Connection other = DriverManager.getConnection(SHARED)) {
+            rows(db, "CREATE TABLE t (v)", "CREATE TEMP TABLE x (v)");
+            db.setClientInfo(MemberDatabase.KEEP_LOCK, "true");
+            rows(db, "BEGIN", "SELECT * FROM x");
+            rows(other, "INSERT INTO t VALUES (1)");
+            assertThat(rows(db, "INSERT INTO x SELECT v FROM t", "SELECT * FROM x"))
+                    .isEqualTo("1");
+
+            rows(other, "INSERT INTO t VALUES (2)");
+
+            assertThat(rows(db, "SELECT * FROM t")).isEqualTo("1");
+            Sql.failsWith(Sql.SERIALIZATION_FAILURE, () -> rows(db, "DELETE FROM t WHERE v NOT IN x"));
+        }
+    }
+
+    @Test
+    void writeIsRefusedIfATriggerWouldMoveToAnotherTable() throws SQLException {
+        try (Connection db = DriverManager.getConnection(SHARED)) {
+            rows(db, "CREATE TABLE t (v)", "CREATE TEMP TRIGGER g AFTER INSERT ON t BEGIN SELECT 1; END");
+            rows(db, "CREATE TEMP TABLE T (v)");
+
+            assertThatThrownBy(() -> rows(db, "INSERT INTO main.t VALUES (1)")).hasMessageContaining("ON main.t");
+
+            rows(db, "DROP TRIGGER g", "DROP TABLE temp.t");
+            rows(db, "CREATE TEMP TRIGGER g AFTER INSERT ON main.t BEGIN INSERT INTO t VALUES (2); END");
+            rows(db, "CREATE TEMP TABLE t (v)", "INSERT INTO main.t VALUES (1)");
+            assertThat(rows(db, "SELECT * FROM temp.t")).isEqualTo("2");
+        }
+    }
+
+    @Test
+    void refusalNamesATableWhoseRowsPrecedeTheirParents() throws SQLException {
+        try (Connection db = DriverManager.getConnection(SHARED + "&foreign_keys=true")) {
+            rows(db, "CREATE TABLE t (v)", "CREATE TEMP TABLE tree (id INTEGER PRIMARY KEY, up REFERENCES tree)");
+            rows(db, "INSERT INTO tree VALUES (2, NULL), (1, 2)");
+
+            assertThatThrownBy(() -> rows(db, "INSERT INTO t SELECT id FROM tree"))
+                    .hasMessageContaining("while tree exists");
+        }
+    }
+
     private void compare(String script) throws SQLException {
         List<String> expected = run("jdbc:sqlite:" + dir.resolve("plain.db") + "?journal_mode=WAL", script);
 
-        assertThat(run("jdbc:pando:file:temporary-scripts?mode=memory&cache=shared", script))
-                .containsExactlyElementsOf(expected);
+        assertThat(run(SHARED, script)).containsExactlyElementsOf(expected);
     }
 
     private static List<String> run(String url, String script) throws SQLException {

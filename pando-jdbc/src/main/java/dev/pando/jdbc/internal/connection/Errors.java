@@ -238,7 +238,15 @@ final class Errors {
         return notAllowed(
                 "A transaction that writes to the database cannot use temporary tables while " + temporaryTable
                         + " exists. Pando cannot copy one that has AUTOINCREMENT, belongs to a full-text or spatial"
-                        + " index, or has invalid text. Change that table, or use an ordinary one.",
+                        + " index, or has invalid text or a row whose parent is later or missing. Change that table, or"
+                        + " use an ordinary one.",
+                /* cause= */ null);
+    }
+
+    static SQLException ambiguousTrigger(String trigger, String table) {
+        return notAllowed(
+                "Pando cannot copy the temporary trigger " + trigger + ", because a later temporary table hides "
+                        + table + ". Create the trigger with ON main." + table + ".",
                 /* cause= */ null);
     }
 

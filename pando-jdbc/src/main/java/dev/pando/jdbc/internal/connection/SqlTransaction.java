@@ -262,7 +262,7 @@ final class SqlTransaction implements Draft.Owner {
         if (life.access() == Access.WRITTEN) {
             return Optional.of(draft().run(step));
         }
-        if (life.isMigration()) {
+        if (followsOwnThread()) {
             beginLatestSnapshot();
             return Optional.empty();
         }
@@ -287,6 +287,11 @@ final class SqlTransaction implements Draft.Owner {
         }
         reads.begin(snapshot);
         return true;
+    }
+
+    /** Returns whether a migration still sees its thread's commits. After a temporary write, it stays on one state. */
+    private boolean followsOwnThread() {
+        return life.isMigration() && life.access() != Access.WRITTEN && !temporary.hasWritten();
     }
 
     /**
@@ -367,6 +372,10 @@ final class SqlTransaction implements Draft.Owner {
         } else {
             Snapshot unused = snapshot();
         }
+        if (followsOwnThread()) {
+            temporary.unpinIfUnchanged();
+            reads.forget();
+        }
         if (!temporary.isPinned()) {
             boolean unused = failOnError(this::moveToLatestState);
         }
@@ -375,9 +384,6 @@ final class SqlTransaction implements Draft.Owner {
 
     /** SQLite cannot pin an older state on a further connection, so the earlier reads must hold on the latest. */
     private boolean moveToLatestState() throws SQLException {
-        if (life.isMigration()) {
-            reads.forget();
-        }
         if (life.access() == Access.LOCKED) {
             awaitDecision(runner.chainOn(context.database.store(limits)));
         }
@@ -413,7 +419,7 @@ final class SqlTransaction implements Draft.Owner {
     <T> T write(Step<T> step) throws SQLException {
         while (true) {
             lock();
-            if (life.isMigration() && life.access() != Access.WRITTEN) {
+            if (followsOwnThread()) {
                 reads.forget();
             }
             if (temporary.hasWritten() && life.access() != Access.WRITTEN) {

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
+import org.sqlite.SQLiteException;
 import org.sqlite.core.DB;
 
 /** Lists, copies and drops the application's temporary objects on one SQLite connection. */
@@ -57,6 +58,16 @@ record TemporarySchema(StatementPool pool, Backend backend) {
             return type.equals("table");
         }
 
+        /** Returns whether a copy of this trigger would belong to a later object instead of the database's table. */
+        private boolean wouldMoveTo(Definition later) {
+            boolean hidesTable = (later.isTable() || later.type.equals("view")) && later.name.equalsIgnoreCase(table);
+            if (!hidesTable) {
+                return false;
+            }
+            List<String> tokens = SqlText.statements(sql).getFirst();
+            return !tokens.get(tokens.indexOf("ON") + 2).equals(".");
+        }
+
         private String creation() {
             if (type.equals("index")) {
                 return sql; // an index is in the database of its table
@@ -77,7 +88,13 @@ record TemporarySchema(StatementPool pool, Backend backend) {
 
     /** Throws if {@link #copyTo} would lose a part of an object, or {@link #dropAll} would leave one. */
     void requireMovable() throws SQLException {
-        for (Definition object : definitions()) {
+        List<Definition> objects = definitions();
+        for (int i = 0; i < objects.size(); i++) {
+            Definition object = objects.get(i);
+            if (object.isTrigger()
+                    && objects.subList(i, objects.size()).stream().anyMatch(object::wouldMoveTo)) {
+                throw Errors.ambiguousTrigger(object.name, object.table);
+            }
             boolean isShadow = object.isTable() && textOf(kindOf(object), 0).equals("shadow");
             if (isShadow || object.hasAutoincrement()) {
                 throw Errors.immovable(object.name);
@@ -164,6 +181,8 @@ record TemporarySchema(StatementPool pool, Backend backend) {
                 }
                 target.write(insert, row);
             }
+        } catch (SQLiteException e) {
+            throw e.getResultCode() == SQLiteErrorCode.SQLITE_CONSTRAINT_FOREIGNKEY ? Errors.immovable(table.name) : e;
         } finally {
             pool.release(select);
         }
