@@ -226,6 +226,9 @@ final class SqlTransaction implements Draft.Owner {
             reads.begin(snapshot);
             life.note(Access.SNAPSHOT);
         }
+        if (temporary.hasWritten()) {
+            temporary.counters().accept(snapshot);
+        }
         return snapshot;
     }
 
@@ -260,7 +263,7 @@ final class SqlTransaction implements Draft.Owner {
         if (life.access() == Access.WRITTEN) {
             return Optional.of(draft().run(step));
         }
-        if (life.isMigration()) {
+        if (followsOwnThread()) {
             beginLatestSnapshot();
             return Optional.empty();
         }
@@ -285,6 +288,11 @@ final class SqlTransaction implements Draft.Owner {
         }
         reads.begin(snapshot);
         return true;
+    }
+
+    /** Returns whether a migration still sees its thread's commits. After a temporary write, it stays on one state. */
+    private boolean followsOwnThread() {
+        return life.isMigration() && life.access() != Access.WRITTEN && !temporary.hasWritten();
     }
 
     /**
@@ -365,6 +373,10 @@ final class SqlTransaction implements Draft.Owner {
         } else {
             Snapshot unused = snapshot();
         }
+        if (followsOwnThread()) {
+            temporary.unpinIfUnchanged();
+            reads.forget();
+        }
         if (!temporary.isPinned()) {
             boolean unused = failOnError(this::moveToLatestState);
         }
@@ -373,9 +385,6 @@ final class SqlTransaction implements Draft.Owner {
 
     /** SQLite cannot pin an older state on a further connection, so the earlier reads must hold on the latest. */
     private boolean moveToLatestState() throws SQLException {
-        if (life.isMigration()) {
-            reads.forget();
-        }
         if (life.access() == Access.LOCKED) {
             awaitDecision(runner.chainOn(context.database.store(limits)));
         }
@@ -411,7 +420,7 @@ final class SqlTransaction implements Draft.Owner {
     <T> T write(Step<T> step) throws SQLException {
         while (true) {
             lock();
-            if (life.isMigration() && life.access() != Access.WRITTEN) {
+            if (followsOwnThread()) {
                 reads.forget();
             }
             if (temporary.hasWritten() && life.access() != Access.WRITTEN) {
@@ -480,7 +489,11 @@ final class SqlTransaction implements Draft.Owner {
 
     /** Throws only for a violated constraint, which the application may still correct. Any other failure fails the commit. */
     void checkDeferred() throws SQLException {
-        if (life.access() != Access.WRITTEN || failure != null || !start.hasForeignKeys()) {
+        if (failure != null || !start.hasForeignKeys()) {
+            return;
+        }
+        temporary.checkDeferred();
+        if (life.access() != Access.WRITTEN) {
             return;
         }
         StepResult<Boolean> outcome;
