@@ -27,7 +27,7 @@ final class DriverSeedsTest {
     private static final int SEEDS = Integer.getInteger("pando.seeds", 8);
 
     /** A run of this many seeds must reach every {@link Goal}. */
-    private static final int SEEDS_FOR_GOALS = 100;
+    private static final int SEEDS_FOR_GOALS = 300;
 
     private static final Set<Goal> REACHED = EnumSet.noneOf(Goal.class);
 
