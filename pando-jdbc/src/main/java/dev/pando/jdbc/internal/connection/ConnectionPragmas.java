@@ -1,6 +1,7 @@
 package dev.pando.jdbc.internal.connection;
 
 import dev.pando.sqlite.internal.changes.Setting;
+import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.jdbc.ParsedSql;
 import dev.pando.sqlite.internal.jdbc.Rows;
 import dev.pando.sqlite.internal.transactional.Recording;
@@ -32,8 +33,8 @@ final class ConnectionPragmas {
     }
 
     /** Returns the state in which the connection's next transaction starts. */
-    Recording.State stateWith(long lastRowId, long changedRows) {
-        return new Recording.State(hasForeignKeys, settings, lastRowId, changedRows);
+    Recording.State stateWith(Backend.Counters counters) {
+        return new Recording.State(hasForeignKeys, settings, counters);
     }
 
     boolean isQueryOnly() {

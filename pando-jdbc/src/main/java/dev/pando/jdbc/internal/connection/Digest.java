@@ -30,7 +30,7 @@ final class Digest {
         if (part instanceof Step.Written written) {
             add(List.of(written.result(), written.changedRows(), written.lastRowId()));
         } else if (part instanceof Backend.Result result) {
-            add(Arrays.asList(result.rows(), result.totalChanges()));
+            add(Arrays.asList(result.rows(), result.totalChanges(), String.valueOf(result.failure())));
         } else if (part instanceof Rows rows) {
             add(Arrays.asList(rows.columns(), rows.values(), rows.overflow()));
         } else if (part instanceof Overflow overflow) {

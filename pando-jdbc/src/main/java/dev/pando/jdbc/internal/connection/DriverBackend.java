@@ -2,6 +2,7 @@ package dev.pando.jdbc.internal.connection;
 
 import dev.pando.Consistency;
 import dev.pando.jdbc.internal.store.Head;
+import dev.pando.jdbc.internal.store.Snapshot;
 import dev.pando.jdbc.internal.transaction.MigrationLock;
 import dev.pando.sqlite.internal.changes.Setting;
 import dev.pando.sqlite.internal.jdbc.Backend;
@@ -14,7 +15,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -44,6 +45,7 @@ final class DriverBackend implements Backend {
 
     private long lastRowId;
     private long changedRows;
+    private long totalChanges;
 
     private boolean isReadOnly;
     private boolean isInTransaction;
@@ -89,7 +91,7 @@ final class DriverBackend implements Backend {
     }
 
     private SqlTransaction newTransaction() {
-        return new SqlTransaction(context, pragmas.stateWith(lastRowId, changedRows), migration);
+        return new SqlTransaction(context, pragmas.stateWith(counters()), migration);
     }
 
     private SqlTransaction openTransaction() {
@@ -228,7 +230,8 @@ final class DriverBackend implements Backend {
             return own.get();
         }
         Step<Result> step = Step.reading(statement.parsed.text(), values, 0, files);
-        return readWhole(step, temporary.areNeededBy(statement.parsed));
+        Rows rows = readWhole(step, temporary.areNeededBy(statement.parsed));
+        return rows == null ? null : OwnTables.hideInPragma(statement.parsed.pragmaName(), rows);
     }
 
     private @Nullable Rows readWhole(Step<Result> step, boolean needsTemporary) throws SQLException {
@@ -262,11 +265,18 @@ final class DriverBackend implements Backend {
         Step<Result> naming = Step.reading(statement.parsed.text(), values, 0, files);
         Work<Result> read = current -> current.read(naming, /* locks= */ false);
         Result name = isStarted() ? run(read) : runAlone(read);
+        Snapshot seen = transaction == null ? null : transaction.openSnapshot();
         CopyTarget.write(
                 Objects.requireNonNull(name.rows()).values().getFirst().getFirst(),
                 isVacuum ? CopyTarget.IfExists.FAIL : CopyTarget.IfExists.REPLACE,
                 database.directory,
-                file -> database.export(file, limits));
+                file -> {
+                    if (seen == null) {
+                        database.export(file, limits);
+                    } else {
+                        database.export(seen, file, limits);
+                    }
+                });
     }
 
     @Override
@@ -296,16 +306,19 @@ final class DriverBackend implements Backend {
 
     @Override
     public Result write(Compiled statement, List<@Nullable Object> values, Runnable rollBack) throws SQLException {
-        AtomicLong rowIdAfterFailure = new AtomicLong(lastRowId);
-        Step<Step.Written> step = Step.writing(statement.parsed.text(), values, files, rowIdAfterFailure::set);
+        AtomicReference<Counters> afterFailure = new AtomicReference<>(counters());
+        Step<Step.Written> step = Step.writing(statement.parsed.text(), values, files, afterFailure::set);
         Step.Written written;
         try {
             written = runForRows(writing(statement.parsed, step), Step.Written::rows);
         } catch (SQLException e) {
-            lastRowId = rowIdAfterFailure.get();
+            Counters left = Objects.requireNonNull(afterFailure.get());
+            lastRowId = left.lastRowId();
+            totalChanges = left.totalChanges();
             if (statement.parsed.isDml()) {
                 changedRows = 0;
             }
+            showCounters();
             if (e instanceof Step.RollbackDemand demand) {
                 rollBackFor(demand.error, rollBack);
                 throw demand.error;
@@ -317,6 +330,9 @@ final class DriverBackend implements Backend {
         }
         changedRows = written.changedRows();
         lastRowId = written.lastRowId();
+        totalChanges += written.result().totalChanges();
+        showCounters();
+        written.requireSuccess();
         return written.result();
     }
 
@@ -348,6 +364,28 @@ final class DriverBackend implements Backend {
     @Override
     public long changedRows() {
         return changedRows;
+    }
+
+    @Override
+    public Counters counters() {
+        return new Counters(lastRowId, changedRows, totalChanges);
+    }
+
+    @Override
+    public void setCounters(Counters counters) {
+        lastRowId = counters.lastRowId();
+        changedRows = counters.changedRows();
+        totalChanges = counters.totalChanges();
+        showCounters();
+        if (transaction != null) {
+            transaction.defer(draft -> draft.setCounters(counters));
+        }
+    }
+
+    private void showCounters() {
+        if (transaction != null) {
+            transaction.showCounters(counters());
+        }
     }
 
     @Override

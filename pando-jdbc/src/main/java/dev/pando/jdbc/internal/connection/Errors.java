@@ -54,8 +54,10 @@ final class Errors {
             SQLException cause = translate(failed, limits);
             String message = String.valueOf(batch.getMessage())
                     .replace(String.valueOf(failed.getMessage()), String.valueOf(cause.getMessage()));
-            BatchUpdateException translated = new BatchUpdateException(
-                    message, cause.getSQLState(), cause.getErrorCode(), batch.getUpdateCounts(), cause);
+            boolean isOfDriver = isConflict(cause) || isStopOrOutage(cause);
+            int code = isOfDriver ? cause.getErrorCode() : batch.getErrorCode(); // sqlite-jdbc's is 0
+            BatchUpdateException translated =
+                    new BatchUpdateException(message, cause.getSQLState(), code, batch.getUpdateCounts(), cause);
             translated.setNextException(cause);
             return translated;
         }

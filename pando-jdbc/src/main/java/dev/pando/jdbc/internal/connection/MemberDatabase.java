@@ -300,17 +300,33 @@ public final class MemberDatabase {
         while (true) {
             Snapshot snapshot = takeSnapshot(new Recording.State(false, 0, 0, 0), () -> false, limits);
             try {
-                PlainFiles.export(snapshot, file);
-                limits.requireNotStopped();
+                writeCopy(snapshot, file, limits);
                 return;
-            } catch (IOException e) {
-                throw new SQLException("Could not export to " + file + ". " + e, "58030", e);
             } catch (CorruptStoreException e) {
                 awaitRebuild(e, limits);
             } finally {
                 snapshot.removeUser();
             }
         }
+    }
+
+    /** Writes the state that a transaction reads. */
+    void export(Snapshot snapshot, Path file, CallLimits limits) throws SQLException {
+        try {
+            writeCopy(snapshot, file, limits);
+        } catch (CorruptStoreException e) {
+            awaitRebuild(e, limits);
+            throw Errors.conflict("The member has replaced its database.");
+        }
+    }
+
+    private static void writeCopy(Snapshot snapshot, Path file, CallLimits limits) throws SQLException {
+        try {
+            PlainFiles.export(snapshot, file);
+        } catch (IOException e) {
+            throw new SQLException("Could not export to " + file + ". " + e, "58030", e);
+        }
+        limits.requireNotStopped();
     }
 
     boolean canServe() {

@@ -43,10 +43,11 @@ final class PragmaTables {
         return definitions.isEmpty() ? select : CommonTables.addTo(text.toString(), definitions.values());
     }
 
+    /** The empty second half gives the column its table in the result's metadata. */
     private static String definitionOf(String table, Rows value) {
         String column = value.columns().getFirst().name();
         return table + " (" + column + ") AS (SELECT "
-                + value.values().getFirst().getFirst() + ")";
+                + value.values().getFirst().getFirst() + " UNION ALL SELECT * FROM main." + table + " WHERE 0)";
     }
 
     /** A common table expression has no schema. */

@@ -38,10 +38,10 @@ final class SqlTransaction implements Draft.Owner {
     private final Context context;
     private final TransactionRunner runner;
     private final CallLimits limits;
-    private final Recording.State start;
     private final @Nullable MigrationLock migration;
     private final SnapshotReads reads = new SnapshotReads();
 
+    private Recording.State start;
     private TrackedTransaction life;
     /** Null until a step needs it. */
     private @Nullable Draft draft;
@@ -413,8 +413,9 @@ final class SqlTransaction implements Draft.Owner {
             if (life.isMigration() && life.access() != Access.WRITTEN) {
                 reads.forget();
             }
-            if (temporary.hasWritten() && life.access() != Access.WRITTEN) {
-                draft().defer(temporary.counters());
+            if (draft != null && life.access() != Access.WRITTEN) {
+                Backend.Counters counters = start.counters(); // they may have changed since the draft began
+                draft.defer(backend -> backend.setCounters(counters));
             }
             life.note(Access.WRITTEN);
             StepResult<T> outcome = failOnError(() -> draft().run(step));
@@ -468,6 +469,16 @@ final class SqlTransaction implements Draft.Owner {
     private boolean isOnLatestDurableState() {
         Chain beneath = draft().base();
         return life.freshness() == Freshness.PROVEN && (beneath == null || beneath.isDurable());
+    }
+
+    /** Shows the connection's counters to the statements that do not run on the draft. */
+    void showCounters(Backend.Counters counters) {
+        start = start.with(counters);
+        temporary.setCounters(counters);
+        Snapshot snapshot = reads.snapshot();
+        if (snapshot != null) {
+            snapshot.setCounters(counters);
+        }
     }
 
     /** Adds a step that has no result, and that only matters once the transaction writes. */
@@ -620,6 +631,11 @@ final class SqlTransaction implements Draft.Owner {
     private @Nullable Head seenHead() {
         Chain drafted = draft == null ? null : draft.base();
         return drafted != null ? drafted.tip() : reads.seen();
+    }
+
+    /** Returns the snapshot that the transaction's reads have seen; null if they have needed none. */
+    @Nullable Snapshot openSnapshot() {
+        return reads.snapshot();
     }
 
     /** Returns the state that a {@link #read} would see. */

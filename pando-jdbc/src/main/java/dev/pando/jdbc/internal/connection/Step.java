@@ -8,7 +8,7 @@ import dev.pando.sqlite.internal.jdbc.StatementPool;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One call of a transaction, which can run on a snapshot or a draft, and again on a later state. */
@@ -93,16 +93,19 @@ interface Step<T> {
         }
     }
 
-    /** @param onFailure receives the last row id after a run that has failed, because SQLite does not undo that */
+    /** @param onFailure receives the counters for the case that the run or its commit fails. SQLite does not undo them */
     static Step<Written> writing(
-            String sql, List<@Nullable Object> values, Overflow.Spill spill, LongConsumer onFailure) {
+            String sql, List<@Nullable Object> values, Overflow.Spill spill, Consumer<Backend.Counters> onFailure) {
         OfStatement.Work<Written> work = (statement, backend) -> {
             AtomicBoolean demandsRollback = new AtomicBoolean();
             try {
                 Backend.Result result = backend.write(statement, values, () -> demandsRollback.set(true));
+                long uncounted = statement.parsed.isDml() ? backend.changedRows() : 0;
+                long total = backend.counters().totalChanges() - uncounted;
+                onFailure.accept(new Backend.Counters(backend.lastRowId(), 0, total));
                 return new Written(result, backend.changedRows(), backend.lastRowId());
             } catch (SQLException e) {
-                onFailure.accept(backend.lastRowId());
+                onFailure.accept(backend.counters());
                 throw demandsRollback.get() ? new RollbackDemand(e) : e;
             }
         };
@@ -113,6 +116,14 @@ interface Step<T> {
     record Written(Backend.Result result, long changedRows, long lastRowId) {
         @Nullable Rows rows() {
             return result.rows();
+        }
+
+        /** Throws the error of a write that has failed, but may have kept rows. */
+        void requireSuccess() throws SQLException {
+            SQLException failure = result.failure();
+            if (failure != null) {
+                throw failure;
+            }
         }
     }
 }

@@ -141,8 +141,9 @@ record TemporarySchema(StatementPool pool, Backend backend) {
     }
 
     private void write(String sql, List<@Nullable Object> values) throws SQLException {
-        Step.Written unused =
+        Step.Written written =
                 Step.writing(sql, values, ResultFile.DIGEST_ONLY, _ -> {}).run(pool, backend);
+        written.requireSuccess();
     }
 
     private List<List<@Nullable Object>> query(String sql, Object... values) throws SQLException {

@@ -8,7 +8,6 @@ import dev.pando.sqlite.internal.transactional.Recording;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +22,7 @@ final class TemporaryWork {
     private static final int NOT_LENT = -1;
 
     private final TemporaryTables tables;
-    private final Recording.State start;
+    private Recording.State start;
 
     /** The reader on which this transaction is open; null if there is none. */
     private @Nullable PrivateReader pinned;
@@ -115,7 +114,7 @@ final class TemporaryWork {
         try {
             return run(step);
         } catch (SQLException e) {
-            rollBackTo(savepoints - 1); // OR FAIL would leave rows
+            rollBackTo(savepoints - 1); // SQLite does not know that a collation has thrown
             throw e;
         } finally {
             release(savepoints - 1);
@@ -125,12 +124,11 @@ final class TemporaryWork {
         }
     }
 
-    /** Returns an action that gives the draft the counters which the writes on the reader have left. */
-    Consumer<Backend> counters() {
-        PrivateReader reader = Objects.requireNonNull(pinned);
-        long lastRowId = reader.lastRowId();
-        long changedRows = reader.changedRows();
-        return draft -> draft.setCounters(lastRowId, changedRows);
+    void setCounters(Backend.Counters counters) {
+        start = start.with(counters);
+        if (pinned != null) {
+            pinned.setCounters(counters);
+        }
     }
 
     // Savepoints, which the draft has too
@@ -176,14 +174,13 @@ final class TemporaryWork {
         own.requireMovable();
         savepointsBeforeLoan = savepoints;
         return (pool, draft) -> {
-            long lastRowId = draft.lastRowId();
-            long changedRows = draft.changedRows();
+            Backend.Counters counters = draft.counters();
             TemporarySchema drafted = new TemporarySchema(pool, draft);
             own.copyTo(drafted);
             for (TemporarySchema.Definition trigger : triggersOf(own)) {
                 drafted.create(trigger);
             }
-            draft.setCounters(lastRowId, changedRows);
+            draft.setCounters(counters);
             return true;
         };
     }

@@ -12,10 +12,9 @@ import dev.pando.sqlite.internal.transactional.Recording;
 import dev.pando.sqlite.internal.transactional.engine.SqlClassifier;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.sqlite.SQLiteUpdateListener;
+import org.sqlite.core.Codes;
 import org.sqlite.core.DB;
 
 /**
@@ -27,13 +26,14 @@ public final class PrivateReader implements Backend, AutoCloseable {
     private final Snapshots owner;
     private final SnapshotReader reader;
     private final Link link;
+    private final NativeCounters nativeCounters;
     private final BooleanSupplier shouldStop;
 
     /** The settings and the counters of the application's connection. */
     private Recording.State state = new Recording.State(false, 0, 0, 0);
 
-    /** The running write; null if there is none. */
-    private @Nullable ParsedSql writing;
+    /** SQLite's own {@code total_changes()} before the running write; null if there is none. */
+    private @Nullable Long totalBeforeWrite;
 
     private volatile boolean isInTransaction;
     private volatile long usedNanos = System.nanoTime();
@@ -43,20 +43,47 @@ public final class PrivateReader implements Backend, AutoCloseable {
         this.owner = owner;
         this.reader = reader;
         this.link = reader.link;
+        this.nativeCounters = new NativeCounters(link);
         this.shouldStop = () -> {
             touch();
             return isClosed || shouldStop.getAsBoolean();
         };
         reader.lendTo(state, this.shouldStop);
         link.onRollback(() -> isInTransaction = false);
-        link.connection.addUpdateListener(this::onUpdate);
+        reader.define("total_changes", this::visibleTotal);
     }
 
-    /** The reader replaces {@code last_insert_rowid()}, so it must follow the inserts itself. */
-    private void onUpdate(SQLiteUpdateListener.Type change, String database, String table, long rowId) {
-        boolean isNamed = writing != null && writing.names().contains(table.toUpperCase(Locale.ROOT));
-        if (change == SQLiteUpdateListener.Type.INSERT && isNamed) {
-            setCounters(rowId, state.changedRows());
+    private long visibleTotal() {
+        try {
+            long ofWrite =
+                    totalBeforeWrite == null ? 0 : link.connection.getDatabase().total_changes() - totalBeforeWrite;
+            return counters().totalChanges() + ofWrite;
+        } catch (SQLException e) {
+            throw link.links.failure(e);
+        }
+    }
+
+    @Override
+    public Compiled compile(StatementPool pool, String sql) throws SQLException {
+        boolean isWrite = pool.parse(sql).isWrite();
+        boolean needsCounters =
+                read(() -> nativeCounters.differFrom(counters()) && (isWrite || nativeCounters.mayBeReadBy(sql)));
+        if (needsCounters) {
+            sendCounters();
+        }
+        return Backend.super.compile(pool, sql);
+    }
+
+    /** Nothing may interrupt this, because that would roll the transaction back. A failure closes this reader. */
+    private void sendCounters() throws SQLException {
+        reader.endLoan();
+        try {
+            nativeCounters.set(counters());
+        } catch (SQLException e) {
+            close();
+            throw e;
+        } finally {
+            reader.lendTo(state, shouldStop);
         }
     }
 
@@ -135,45 +162,65 @@ public final class PrivateReader implements Backend, AutoCloseable {
     public Result write(Compiled statement, List<@Nullable Object> values, Runnable rollBack) throws SQLException {
         ParsedSql sql = statement.parsed;
         DB database = link.connection.getDatabase();
-        writing = sql;
+        long totalBefore = read(database::total_changes);
+        totalBeforeWrite = totalBefore;
         try {
             return read(() -> {
-                long totalBefore = database.total_changes();
-                Rows rows = statement.readAll(values);
-                if (sql.isDml()) {
-                    setCounters(state.lastRowId(), database.changes());
+                Rows rows = null;
+                SQLException failure = null;
+                try {
+                    rows = statement.readAll(values);
+                } catch (SQLException e) {
+                    failure = e;
                 }
-                return new Result(rows, database.total_changes() - totalBefore);
+                long total = database.total_changes() - totalBefore;
+                long changedRows = sql.isDml() ? database.changes() : changedRows();
+                setCounters(new Counters(
+                        nativeCounters.lastRowId(), changedRows, counters().totalChanges() + total));
+                if (failure != null && !mayHaveKeptRows(failure, total)) {
+                    throw failure;
+                }
+                return new Result(rows, total, failure);
             });
         } catch (SQLException e) {
             if (sql.isDml()) {
-                setCounters(state.lastRowId(), 0);
+                setCounters(new Counters(lastRowId(), 0, counters().totalChanges()));
             }
             if (!isInTransaction) {
                 rollBack.run();
             }
             throw e;
         } finally {
-            writing = null;
+            totalBeforeWrite = null;
             if (!sql.isDml()) {
                 pool().clear();
             }
         }
     }
 
+    /** Returns whether a failed write may have left rows, as under {@code OR FAIL}. */
+    private boolean mayHaveKeptRows(SQLException failure, long totalChanges) {
+        return failure.getErrorCode() == Codes.SQLITE_CONSTRAINT && isInTransaction && totalChanges > 0;
+    }
+
+    @Override
+    public Counters counters() {
+        return state.counters();
+    }
+
     @Override
     public long lastRowId() {
-        return state.lastRowId();
+        return counters().lastRowId();
     }
 
     @Override
     public long changedRows() {
-        return state.changedRows();
+        return counters().changedRows();
     }
 
     @Override
-    public void setCounters(long lastRowId, long changedRows) {
-        state = new Recording.State(state.hasForeignKeys(), state.settings(), lastRowId, changedRows);
+    public void setCounters(Counters counters) {
+        state = state.with(counters);
         reader.lendTo(state, shouldStop);
     }
 

@@ -95,6 +95,13 @@ public final class Snapshot implements Backend {
         }
     }
 
+    @Override
+    public synchronized void setCounters(Counters counters) {
+        if (!isReturned) {
+            reader.setCounters(counters);
+        }
+    }
+
     public void addUser() {
         users++;
     }

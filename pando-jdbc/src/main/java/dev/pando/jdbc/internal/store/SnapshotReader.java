@@ -2,6 +2,7 @@ package dev.pando.jdbc.internal.store;
 
 import dev.pando.sqlite.internal.connection.Link;
 import dev.pando.sqlite.internal.connection.SqlFunction;
+import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.jdbc.StatementPool;
 import dev.pando.sqlite.internal.transactional.Recording;
 import dev.pando.sqlite.internal.transactional.engine.SqlClassifier;
@@ -21,7 +22,7 @@ final class SnapshotReader {
     final StatementPool pool;
     final long openedAtReloads;
 
-    /** The counters of the application's connection, for {@code last_insert_rowid()} and {@code changes()}. */
+    /** The counters of the application's connection, for functions such as {@code changes()}. */
     private Recording.State borrowerState = new Recording.State(false, 0, 0, 0);
 
     /** Called often while a statement runs. */
@@ -40,8 +41,6 @@ final class SnapshotReader {
         this.openedAtReloads = openedAtReloads;
         this.pool = new StatementPool(link.connection, SqlClassifier::classify, MAX_IDLE_SQL_CHARS);
         link.set("foreign_keys = OFF"); // a write is compiled here too, and its own connection may have them off
-        define("last_insert_rowid", () -> borrowerState.lastRowId());
-        define("changes", () -> borrowerState.changedRows());
         try {
             link.interruptWhen(STEPS_PER_CHECK, () -> shouldStop.getAsBoolean());
         } catch (SQLException e) {
@@ -49,7 +48,14 @@ final class SnapshotReader {
         }
     }
 
-    private void define(String name, LongSupplier value) {
+    /** Makes SQL see the borrower's counters. That suffices for a reader that runs no trigger. */
+    void replaceCounters() {
+        define("last_insert_rowid", () -> borrowerState.counters().lastRowId());
+        define("changes", () -> borrowerState.counters().changedRows());
+        define("total_changes", () -> borrowerState.counters().totalChanges());
+    }
+
+    void define(String name, LongSupplier value) {
         SqlFunction function = new SqlFunction() {
             @Override
             protected void xFunc() throws SQLException {
@@ -63,6 +69,10 @@ final class SnapshotReader {
     void lendTo(Recording.State state, BooleanSupplier stopCheck) {
         borrowerState = state;
         shouldStop = stopCheck;
+    }
+
+    void setCounters(Backend.Counters counters) {
+        borrowerState = borrowerState.with(counters);
     }
 
     void endLoan() {

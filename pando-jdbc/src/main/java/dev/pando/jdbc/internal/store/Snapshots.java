@@ -89,7 +89,9 @@ public final class Snapshots {
             }
             Link.closeQuietly(pooled.link);
         }
-        return new SnapshotReader(opener.get(), reloads);
+        SnapshotReader opened = new SnapshotReader(opener.get(), reloads);
+        opened.replaceCounters();
+        return opened;
     }
 
     private synchronized @Nullable SnapshotReader pollIdle() {

@@ -34,6 +34,7 @@ public final class Changes {
     static final int IS_SAMPLED = 32;
     static final int LACKS_CHECKSUM = 64;
     static final int HAS_DATE = 128;
+    static final int HAS_FAILED = 256;
 
     static final byte NULL = 0;
     static final byte INTEGER = 1;
@@ -112,6 +113,9 @@ public final class Changes {
         Long dateMs = write.inputs().dateMs;
         if (dateMs != null) {
             flags |= HAS_DATE;
+        }
+        if (write.hasFailed()) {
+            flags |= HAS_FAILED;
         }
         putNumber(write.settings() | flags);
         if (dateMs != null) {

@@ -42,6 +42,9 @@ public final class ChangesJson {
             ArrayNode parameters = node.putArray("parameters");
             write.values().forEach(value -> add(value, parameters));
             node.put("changedRows", write.changedRows());
+            if (write.hasFailed()) {
+                node.put("stoppedByConstraint", true);
+            }
         }
         return writes;
     }

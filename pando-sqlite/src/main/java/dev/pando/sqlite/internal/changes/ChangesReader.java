@@ -80,8 +80,9 @@ public final class ChangesReader {
         boolean isSampled = (flags & Changes.IS_SAMPLED) != 0;
         boolean hasChecksum = code != null && (flags & Changes.LACKS_CHECKSUM) == 0;
         RowChecksum checksum = hasChecksum ? new RowChecksum(buffer.getInt(), isSampled) : null;
-        int settings = flags & ~(Changes.HAS_INPUTS | Changes.IS_SAMPLED | Changes.LACKS_CHECKSUM | Changes.HAS_DATE);
-        return new Write(sql, values, settings, lastRowId, inputs, changedRows, checksum);
+        int settings = flags & (Changes.HAS_INPUTS - 1); // the bits below the first flag
+        boolean hasFailed = (flags & Changes.HAS_FAILED) != 0;
+        return new Write(sql, values, settings, lastRowId, inputs, changedRows, checksum, hasFailed);
     }
 
     /** Passes over the writes before an offset. */

@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One statement that has succeeded on the leader, with everything that decided its effect, apart from the data and
+ * One statement that has taken effect on the leader, with everything that decided its effect, apart from the data and
  * the date of its commit.
  *
  * @param values the parameters: null, {@code Long}, {@code Double}, {@code String} or {@code byte[]}
@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param lastRowId {@code last_insert_rowid()} before the statement; null if the statement cannot read it
  * @param changedRows {@code changes()} after an insert, update or delete; otherwise 0
  * @param checksum null below protocol level 6, or if the leader could not compute one that all members share
+ * @param hasFailed whether a constraint has stopped the statement, which keeps its earlier rows under {@code FAIL}. Only
+ *     {@link Changes#dated} changes can hold such a write
  */
 public record Write(
         String sql,
@@ -20,4 +22,17 @@ public record Write(
         @Nullable Long lastRowId,
         Inputs inputs,
         long changedRows,
-        @Nullable RowChecksum checksum) {}
+        @Nullable RowChecksum checksum,
+        boolean hasFailed) {
+    /** A write that has succeeded. */
+    public Write(
+            String sql,
+            List<@Nullable Object> values,
+            int settings,
+            @Nullable Long lastRowId,
+            Inputs inputs,
+            long changedRows,
+            @Nullable RowChecksum checksum) {
+        this(sql, values, settings, lastRowId, inputs, changedRows, checksum, /* hasFailed= */ false);
+    }
+}

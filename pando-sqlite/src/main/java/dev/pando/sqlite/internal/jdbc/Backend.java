@@ -26,8 +26,20 @@ public interface Backend {
      *
      * @param rows null if the statement has no columns
      * @param totalChanges the changed rows, including those of triggers and cascades
+     * @param failure the error of a write that may have kept its earlier rows, as with {@code OR FAIL}; otherwise null.
+     *     Only a transaction of Pando's driver has one. It commits those rows like any others
      */
-    record Result(@Nullable Rows rows, long totalChanges) {}
+    record Result(
+            @Nullable Rows rows,
+            long totalChanges,
+            @Nullable SQLException failure) {
+        public Result(@Nullable Rows rows, long totalChanges) {
+            this(rows, totalChanges, null);
+        }
+    }
+
+    /** The results of {@code last_insert_rowid()}, {@code changes()} and {@code total_changes()}. */
+    record Counters(long lastRowId, long changedRows, long totalChanges) {}
 
     /** The result of a query. Exactly one component is null. */
     record Opened(@Nullable Cursor cursor, @Nullable Rows rows) {}
@@ -92,8 +104,12 @@ public interface Backend {
         return 0;
     }
 
-    /** Sets what {@link #lastRowId} and {@link #changedRows} return, and what SQL sees of both. */
-    default void setCounters(long lastRowId, long changedRows) {}
+    default Counters counters() {
+        return new Counters(lastRowId(), changedRows(), 0);
+    }
+
+    /** Sets what {@link #counters} returns, and what SQL sees of them. */
+    default void setCounters(Counters counters) {}
 
     default void set(Setting setting, boolean isOn) {}
 

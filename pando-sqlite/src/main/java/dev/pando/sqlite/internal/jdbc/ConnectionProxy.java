@@ -154,6 +154,10 @@ final class ConnectionProxy extends JdbcProxy<Connection> {
         return null;
     }
 
+    boolean isQueryOnly() {
+        return isQueryOnly;
+    }
+
     boolean rejectsWrites() {
         return isQueryOnly || isReadOnly || connections.backend.isOpenedReadOnly();
     }

@@ -93,7 +93,9 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
 
     /** Returns whether Pando's driver has stopped or failed a statement. A batch then counts only earlier entries. */
     final boolean isOfPandosDriver(SQLException error) {
-        boolean isOfSqlite = error instanceof SQLiteException && error.getErrorCode() != Codes.SQLITE_INTERRUPT;
+        boolean isOfSqlite = error instanceof SQLiteException
+                ? error.getErrorCode() != Codes.SQLITE_INTERRUPT
+                : error.getErrorCode() == Codes.SQLITE_READONLY;
         return connections.turns != null && !isOfSqlite;
     }
 
@@ -140,6 +142,7 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
             case INSERT, UPDATE_OR_DELETE, ANALYZE, DEFINITION -> {
                 if (connection.rejectsWrites() && !backend.mayWriteTemporary(statement)) {
                     if (backend.needsWriteAccess(statement)) {
+                        forgetChangedRows(statement.parsed);
                         connection.requireWritable();
                     }
                     return new Backend.Result(null, 0);
@@ -178,7 +181,18 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
         return new Backend.Result(null, 0);
     }
 
+    /** As in SQLite, {@code changes()} is 0 after a rejected insert, update or delete. */
+    private void forgetChangedRows(ParsedSql rejected) {
+        Backend.Counters before = backend.counters();
+        if (rejected.isDml() && before.changedRows() != 0) {
+            backend.setCounters(new Backend.Counters(before.lastRowId(), 0, before.totalChanges()));
+        }
+    }
+
     private void begin(LogicalTransaction transaction, boolean isImmediate) throws SQLException {
+        if (isImmediate && transaction.isOpen() && connection.isQueryOnly()) {
+            connection.requireWritable(); // SQLite reports this before the open transaction
+        }
         transaction.begin();
         try {
             if (isImmediate) {

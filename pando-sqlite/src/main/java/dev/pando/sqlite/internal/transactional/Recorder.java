@@ -31,7 +31,7 @@ import org.sqlite.SQLiteException;
 /**
  * Runs the statements of one handler or JDBC transaction, and records its writes. Between calls, the database always
  * equals the state before them plus the recorded writes: a write that fails or is rolled back is removed from both the
- * database and the recording. Runs on the thread that uses the {@link RecordedDatabase}.
+ * database and the recording, unless it {@linkplain #keepRowsUnderFail keeps rows}. Runs on the thread that uses the {@link RecordedDatabase}.
  *
  * <p>A write's checksum ignores the order of its changes, because a new query plan alone must not stop an upgrade. An
  * application's function is recorded unless it is declared deterministic, or one random result would halt every member.
@@ -62,6 +62,10 @@ final class Recorder extends QueryBackend {
     private @Nullable Inputs running;
 
     private long changedRows;
+    private long totalChanges;
+
+    /** Applies to a write whose conflict resolution may be {@code FAIL}. */
+    private WriteEngine.OnViolation underFail = WriteEngine.OnViolation.THROW;
 
     /** The value of {@code last_insert_rowid()} that SQLite has not received yet; null if SQLite's own is right. */
     private @Nullable Long postponedRowId;
@@ -104,6 +108,16 @@ final class Recorder extends QueryBackend {
         return () -> new Changes(hasForeignKeys, code);
     }
 
+    /**
+     * Lets a write that fails under {@code FAIL} keep its earlier rows, from protocol level 7 on. Its result then has
+     * the error, and every member repeats the write up to that error.
+     */
+    void keepRowsUnderFail() {
+        if (changes.isDated()) {
+            underFail = WriteEngine.OnViolation.REPORT;
+        }
+    }
+
     /** Returns whether SQLite should interrupt what it is running. The store's own statements always finish. */
     boolean shouldInterrupt() {
         if (isReplaying) {
@@ -139,7 +153,7 @@ final class Recorder extends QueryBackend {
     public <T> T read(Backend.Call<T> call) throws SQLException {
         engine.beforeRead();
         engine.functions.useForRead(attempt.statementDateMs(), ofReads);
-        engine.counters.startStatement(changedRows);
+        engine.counters.startStatement(changedRows, totalChanges);
         running = ofReads;
         try {
             return super.read(call);
@@ -232,17 +246,23 @@ final class Recorder extends QueryBackend {
         ParsedSql sql = statement.parsed;
         boolean readsLastRowId = facts.readsLastRowId() || sql.names().contains("LAST_INSERT_ROWID");
         Long lastRowId = readsLastRowId ? Long.valueOf(lastRowId()) : null;
+        boolean readsChanges = facts.readsChanges() || sql.names().contains("CHANGES");
+        if (readsChanges && engine.counters.changes() != changedRows) {
+            engine.scratch.setChanges(changedRows); // SQLite returns to this value after each trigger
+        }
         Inputs inputs = new Inputs(attempt::random);
         long dateMs = changes.isDated() ? attempt.statementDateMs() : attempt.dateMs();
         engine.functions.use(dateMs, inputs);
-        engine.counters.startStatement(changedRows);
+        engine.counters.startStatement(changedRows, totalChanges);
+        boolean mayFail = sql.isDml() && (facts.hasOrFail() || sql.names().contains("FAIL"));
         WriteEngine.Outcome outcome;
         running = inputs;
         try {
-            outcome = engine.run(statement, values, purpose);
+            outcome = engine.run(statement, values, purpose, mayFail ? underFail : WriteEngine.OnViolation.THROW);
             rowChecks.verify(sql, engine.schema);
         } finally {
             running = null;
+            totalChanges = engine.counters.visibleTotal();
             if (postponedRowId != null && engine.changed.hasInsertedRowId()) {
                 postponedRowId = null;
             }
@@ -255,12 +275,13 @@ final class Recorder extends QueryBackend {
         }
         boolean omitsChecksum = !changes.isDated() && engine.isChecksumAmbiguous();
         RowChecksum checksum = omitsChecksum ? null : outcome.checksum();
-        changes.add(
-                new Write(sql.text(), values, engine.settings(), lastRowId, inputs, outcome.changedRows(), checksum));
+        boolean hasFailed = outcome.failure() != null;
+        changes.add(new Write(
+                sql.text(), values, engine.settings(), lastRowId, inputs, outcome.changedRows(), checksum, hasFailed));
         if (sql.isDml()) {
             changedRows = outcome.changedRows();
         }
-        return new Backend.Result(outcome.rows(), engine.counters.totalSinceStart());
+        return new Backend.Result(outcome.rows(), engine.counters.totalSinceStart(), outcome.failure());
     }
 
     /** Undoes a failed statement that had no savepoint of its own. */
@@ -301,9 +322,9 @@ final class Recorder extends QueryBackend {
     /** Rebuilds the state before the failed statement, after {@code ON CONFLICT ROLLBACK} has undone the batch. */
     private void restore() {
         int settings = engine.settings();
-        long lastRowId = lastRowId();
+        Counters counters = counters();
         replayAll();
-        continueLazilyFrom(settings, lastRowId, changedRows);
+        continueLazilyFrom(settings, counters);
         sendRowId();
     }
 
@@ -333,15 +354,21 @@ final class Recorder extends QueryBackend {
      * before it runs. Setting the last row id costs as much as a write, and few statements read it before an insert has
      * replaced it.
      */
-    void continueLazilyFrom(int settings, long lastRowId, long lastChangedRows) {
+    void continueLazilyFrom(int settings, Counters counters) {
         engine.useSettings(settings);
-        setCounters(lastRowId, lastChangedRows);
+        setCounters(counters);
     }
 
     @Override
-    public void setCounters(long lastRowId, long lastChangedRows) {
-        postponedRowId = lastRowId;
-        changedRows = lastChangedRows;
+    public void setCounters(Counters counters) {
+        postponedRowId = counters.lastRowId();
+        changedRows = counters.changedRows();
+        totalChanges = counters.totalChanges();
+    }
+
+    @Override
+    public Counters counters() {
+        return new Counters(lastRowId(), changedRows, totalChanges);
     }
 
     @Override

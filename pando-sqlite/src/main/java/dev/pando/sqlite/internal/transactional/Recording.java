@@ -26,9 +26,17 @@ public final class Recording implements AutoCloseable {
      * What a connection remembers between its transactions.
      *
      * @param settings the bits of each {@link Setting} that is on
-     * @param changedRows the result of {@code changes()}
      */
-    public record State(boolean hasForeignKeys, int settings, long lastRowId, long changedRows) {}
+    public record State(boolean hasForeignKeys, int settings, Backend.Counters counters) {
+        public State with(Backend.Counters later) {
+            return new State(hasForeignKeys, settings, later);
+        }
+
+        /** A state in which {@code total_changes()} is 0. */
+        public State(boolean hasForeignKeys, int settings, long lastRowId, long changedRows) {
+            this(hasForeignKeys, settings, new Backend.Counters(lastRowId, changedRows, /* totalChanges= */ 0));
+        }
+    }
 
     Recording(WriteEngine engine, EvaluationTransaction transaction, Recorder recorder, State start, Runnable prepare) {
         this.transaction = transaction;
@@ -36,7 +44,8 @@ public final class Recording implements AutoCloseable {
         this.recorder = recorder;
         this.prepare = prepare;
         this.suspended = start;
-        recorder.continueLazilyFrom(start.settings, start.lastRowId, start.changedRows);
+        recorder.continueLazilyFrom(start.settings, start.counters);
+        recorder.keepRowsUnderFail();
     }
 
     public Backend backend() {
@@ -49,14 +58,14 @@ public final class Recording implements AutoCloseable {
 
     /** Called before the database rolls the transaction back. */
     public void suspend() {
-        suspended = new State(engine.hasForeignKeys(), engine.settings(), recorder.lastRowId(), recorder.changedRows());
+        suspended = new State(engine.hasForeignKeys(), engine.settings(), recorder.counters());
     }
 
     /** Repeats the writes and savepoints so far. The database must have the state on which they were recorded. */
     public void resume() {
         prepare.run();
         recorder.replayAll();
-        recorder.continueLazilyFrom(suspended.settings, suspended.lastRowId, suspended.changedRows);
+        recorder.continueLazilyFrom(suspended.settings, suspended.counters);
     }
 
     /**

@@ -13,6 +13,9 @@ public final class ChangeCounters {
     /** The count of the handler's latest insert, update or delete. */
     private long ofHandler;
 
+    /** The handler's {@code total_changes()} before the running statement. */
+    private long totalOfHandler;
+
     private long changesAtStart;
     private long totalAtStart;
 
@@ -20,7 +23,8 @@ public final class ChangeCounters {
         this.link = link;
     }
 
-    public void startStatement(long handlerChanges) {
+    public void startStatement(long handlerChanges, long handlerTotal) {
+        totalOfHandler = handlerTotal;
         ofHandler = handlerChanges;
         changesAtStart = changes();
         totalAtStart = total();
@@ -34,11 +38,21 @@ public final class ChangeCounters {
         return changes() == changesAtStart && totalSinceStart() == 0 ? ofHandler : changes();
     }
 
+    /** Returns the result of {@code total_changes()} for the handler. */
+    public long visibleTotal() {
+        return totalOfHandler + totalSinceStart();
+    }
+
+    /** Leaves out the rows that the store itself has changed since {@link #total} returned a value. */
+    void hideSince(long earlierTotal) {
+        totalAtStart += total() - earlierTotal;
+    }
+
     public long totalSinceStart() {
         return total() - totalAtStart;
     }
 
-    long changes() {
+    public long changes() {
         try {
             return link.connection.getDatabase().changes();
         } catch (SQLException e) {

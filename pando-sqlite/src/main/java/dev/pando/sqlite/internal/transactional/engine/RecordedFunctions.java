@@ -54,7 +54,7 @@ public final class RecordedFunctions {
         define(link, "changes", 0, arguments -> recordNext(counters::visibleChanges));
         for (String name : SqlFunction.OF_PROCESS) {
             Body body = name.equals("total_changes")
-                    ? arguments -> recordNext(counters::total)
+                    ? arguments -> recordNext(counters::visibleTotal)
                     : (List<@Nullable Object> arguments) -> record(name, arguments);
             define(link, name, name.startsWith("sqlite_compileoption") ? 1 : 0, body);
         }

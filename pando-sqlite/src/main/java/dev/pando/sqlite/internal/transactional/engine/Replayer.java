@@ -73,6 +73,9 @@ public final class Replayer {
             }
             throw mismatch(write, leader, "fails with " + e.getMessage(), e);
         }
+        if (write.hasFailed() && outcome.failure() == null) {
+            throw mismatch(write, leader, "violates no constraint", null);
+        }
         if (outcome.changedRows() != write.changedRows()) {
             String difference = "changes " + outcome.changedRows() + " rows instead of " + write.changedRows();
             throw mismatch(write, leader, difference, null);
@@ -105,9 +108,11 @@ public final class Replayer {
         }
         engine.functions.use(write.inputs().dateMs(dateMs), write.inputs());
         engine.schema.facts(); // any reload must precede the compilation
+        WriteEngine.OnViolation onViolation =
+                write.hasFailed() ? WriteEngine.OnViolation.REPORT : WriteEngine.OnViolation.THROW;
         Compiled statement = engine.pool.take(write.sql());
         try {
-            return engine.run(statement, write.values(), purpose);
+            return engine.run(statement, write.values(), purpose, onViolation);
         } finally {
             engine.pool.release(statement);
         }

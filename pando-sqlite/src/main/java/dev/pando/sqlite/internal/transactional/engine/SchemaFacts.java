@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public record SchemaFacts(
         boolean hasDeferredKeys,
         boolean readsLastRowId,
+        boolean readsChanges,
         boolean hasOrFail,
         boolean hasStatistics,
         boolean hasTemporaryObjects,
@@ -31,6 +32,7 @@ public record SchemaFacts(
     private static final String FLAGS = String.format(Locale.ROOT, """
             SELECT max(sql LIKE '%%deferred%%') AS has_deferred_keys,
                 max(sql LIKE '%%last_insert_rowid%%') AS reads_last_row_id,
+                max(sql LIKE '%%changes%%(%%') AS reads_changes,
                 max(sql LIKE '%%fail%%') AS has_or_fail,
                 max(name GLOB 'sqlite_stat*') AS has_statistics,
                 max(db = 'temp' AND name NOT GLOB '%1$s*') AS has_temporary_objects,
@@ -54,6 +56,7 @@ public record SchemaFacts(
         Link.Row<SchemaFacts> facts = row -> new SchemaFacts(
                 row.getBoolean("has_deferred_keys"),
                 row.getBoolean("reads_last_row_id"),
+                row.getBoolean("reads_changes"),
                 row.getBoolean("has_or_fail"),
                 row.getBoolean("has_statistics"),
                 row.getBoolean("has_temporary_objects"),

@@ -9,9 +9,9 @@ import org.sqlite.core.Codes;
 import org.sqlite.core.DB;
 
 /**
- * An in-memory database that is attached to the writing connection of a transactional store. It replaces two calls of
- * SQLite's C API that the driver lacks: setting {@code last_insert_rowid()}, and checking deferred constraints without
- * a commit. Runs on the state machine thread.
+ * An in-memory database that is attached to the writing connection of a transactional store. It replaces calls of
+ * SQLite's C API that the driver lacks: setting {@code last_insert_rowid()} and {@code changes()}, and checking deferred
+ * constraints without a commit. Runs on the state machine thread.
  */
 public final class Scratch {
     /** The names of in-memory databases are shared by the process. */
@@ -26,6 +26,7 @@ public final class Scratch {
         writer.run("ATTACH ? AS pando_local", location);
         writer.run("CREATE TABLE pando_local.pando_reset (id INTEGER PRIMARY KEY, one UNIQUE,"
                 + " parent REFERENCES pando_reset DEFERRABLE INITIALLY DEFERRED)");
+        writer.run("CREATE TABLE pando_local.pando_count (one PRIMARY KEY) WITHOUT ROWID");
         reader = writer.links.open(location, /* isReadOnly= */ false);
     }
 
@@ -35,6 +36,14 @@ public final class Scratch {
 
     public void setLastRowId(long rowId) {
         writer.run("REPLACE INTO pando_local.pando_reset VALUES (?, 1, NULL)", rowId);
+    }
+
+    /** Sets SQLite's own {@code changes()}, by replacing one row that often. */
+    public void setChanges(long count) {
+        writer.run(
+                "REPLACE INTO pando_local.pando_count"
+                        + " WITH RECURSIVE ones (one) AS (SELECT 1 UNION ALL SELECT 1 FROM ones LIMIT ?) SELECT one FROM ones",
+                count);
     }
 
     /** Throws if the open transaction violates a deferred constraint. */

@@ -73,9 +73,20 @@ public final class WriteEngine {
     /**
      * @param changedRows see {@link Write#changedRows}
      * @param checksum null if it was not wanted, or the engine does not check its writes
+     * @param failure null unless a constraint has stopped the write, under {@link OnViolation#REPORT}
      */
     public record Outcome(
-            @Nullable Rows rows, long changedRows, @Nullable RowChecksum checksum) {}
+            @Nullable Rows rows,
+            long changedRows,
+            @Nullable RowChecksum checksum,
+            @Nullable SQLException failure) {}
+
+    /** What happens if a write violates a constraint. */
+    public enum OnViolation {
+        THROW,
+        /** If the write may have kept rows, its {@link Outcome} describes them, and has the error. */
+        REPORT
+    }
 
     public WriteEngine(Links links, Path file, DatabaseOptions options) {
         this.options = options;
@@ -220,10 +231,11 @@ public final class WriteEngine {
     }
 
     /** Runs a write to its end. The caller has prepared the {@link #functions}. */
-    public Outcome run(Compiled statement, List<@Nullable Object> values, Purpose purpose) throws SQLException {
+    public Outcome run(Compiled statement, List<@Nullable Object> values, Purpose purpose, OnViolation onViolation)
+            throws SQLException {
         isInterruptible = false;
         try {
-            return runAndExamine(statement, values, purpose);
+            return runAndExamine(statement, values, purpose, onViolation);
         } finally {
             isInterruptible = true;
         }
@@ -239,7 +251,8 @@ public final class WriteEngine {
         return isInterruptible;
     }
 
-    private Outcome runAndExamine(Compiled statement, List<@Nullable Object> values, Purpose purpose)
+    private Outcome runAndExamine(
+            Compiled statement, List<@Nullable Object> values, Purpose purpose, OnViolation onViolation)
             throws SQLException {
         ParsedSql sql = statement.parsed;
         SchemaFacts facts = schema.facts();
@@ -253,11 +266,21 @@ public final class WriteEngine {
         String newestTable = hasChecksum && sql.copiesIntoNewTable() ? checksums.newestTable() : null;
         List<String> namesBefore = sql.hasVerb("ALTER") ? reusedNames.currentNames() : null;
         math.use(facts, sql);
-        Rows rows;
+        Rows rows = null;
+        SQLException failure = null;
         long changedRows;
         changed.begin(facts, purpose != Purpose.COUNT);
         try {
-            rows = execute(statement, values, facts, purpose.isRecorded());
+            try {
+                rows = execute(statement, values, facts, purpose.isRecorded());
+            } catch (SQLException e) {
+                boolean isViolation = e.getErrorCode() == Codes.SQLITE_CONSTRAINT && isInTransaction;
+                boolean isReported = onViolation == OnViolation.REPORT && isViolation;
+                if (!isReported || (purpose.isRecorded() && !mayHaveKeptRows(facts))) {
+                    throw e;
+                }
+                failure = e;
+            }
             changedRows = sql.isDml() ? counters.changes() : 0;
             changed.end();
             removeTracesOfBatching(sql, facts);
@@ -269,7 +292,16 @@ public final class WriteEngine {
         if (namesBefore != null) {
             reusedNames.afterAlter(namesBefore);
         }
-        return new Outcome(rows, changedRows, hasChecksum ? checksumOf(sql, after, newestTable) : null);
+        return new Outcome(rows, changedRows, hasChecksum ? checksumOf(sql, after, newestTable) : null, failure);
+    }
+
+    /**
+     * SQLite does not say whether it has undone a failed write. It counts the kept rows of the write itself, but counts
+     * those of a trigger either way. Replaying a write that was undone is harmless.
+     */
+    private boolean mayHaveKeptRows(SchemaFacts facts) {
+        boolean hasTouchedRows = counters.totalSinceStart() > 0 || changed.count() > 0;
+        return counters.changes() > 0 || (facts.hasTriggers() && hasTouchedRows);
     }
 
     private @Nullable Rows execute(
@@ -313,8 +345,10 @@ public final class WriteEngine {
             fullText.flush();
         }
         if (sql.kind() == ParsedSql.Kind.ANALYZE) { // Pando's tables are written only when a batch is applied
+            long totalBefore = counters.total();
             link.execute("DELETE FROM main.sqlite_stat1 WHERE tbl GLOB 'pando_*'");
             link.execute("DELETE FROM main.sqlite_stat4 WHERE tbl GLOB 'pando_*'");
+            counters.hideSince(totalBefore);
         }
     }
 }
