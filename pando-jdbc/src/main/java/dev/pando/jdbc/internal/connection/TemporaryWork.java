@@ -11,7 +11,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +25,7 @@ final class TemporaryWork {
     private static final int NOT_LENT = -1;
 
     private final TemporaryTables tables;
-    private final Recording.State start;
+    private Recording.State start;
 
     /** The settings that the transaction has switched since its start. */
     private final Map<Setting, Boolean> settings = new EnumMap<>(Setting.class);
@@ -122,7 +121,7 @@ final class TemporaryWork {
         try {
             return run(step);
         } catch (SQLException e) {
-            rollBackTo(savepoints - 1); // OR FAIL would leave rows
+            rollBackTo(savepoints - 1); // SQLite does not know that a collation has thrown
             throw e;
         } finally {
             release(savepoints - 1);
@@ -130,14 +129,6 @@ final class TemporaryWork {
                 tables.refresh();
             }
         }
-    }
-
-    /** Returns an action that gives a snapshot or the draft the counters which the writes on the reader have left. */
-    Consumer<Backend> counters() {
-        PrivateReader reader = Objects.requireNonNull(pinned);
-        long lastRowId = reader.lastRowId();
-        long changedRows = reader.changedRows();
-        return other -> other.setCounters(lastRowId, changedRows);
     }
 
     void set(Setting setting, boolean isOn) {
@@ -155,6 +146,13 @@ final class TemporaryWork {
         if (pinned != null && hasWritten && !isLent()) {
             boolean defersAll = settings.containsKey(Setting.DEFER_FOREIGN_KEYS);
             new TemporarySchema(pinned.pool(), pinned).checkDeferred(defersAll);
+        }
+    }
+
+    void setCounters(Backend.Counters counters) {
+        start = start.with(counters);
+        if (pinned != null) {
+            pinned.setCounters(counters);
         }
     }
 
@@ -201,14 +199,13 @@ final class TemporaryWork {
         own.requireMovable();
         savepointsBeforeLoan = savepoints;
         return (pool, draft) -> {
-            long lastRowId = draft.lastRowId();
-            long changedRows = draft.changedRows();
+            Backend.Counters counters = draft.counters();
             TemporarySchema drafted = new TemporarySchema(pool, draft);
             own.copyTo(drafted);
             for (TemporarySchema.Definition trigger : triggersOf(own)) {
                 drafted.createTrigger(trigger);
             }
-            draft.setCounters(lastRowId, changedRows);
+            draft.setCounters(counters);
             return true;
         };
     }

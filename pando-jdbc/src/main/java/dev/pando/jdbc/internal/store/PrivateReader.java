@@ -9,12 +9,12 @@ import dev.pando.sqlite.internal.jdbc.ParsedSql;
 import dev.pando.sqlite.internal.jdbc.Rows;
 import dev.pando.sqlite.internal.jdbc.StatementPool;
 import dev.pando.sqlite.internal.transactional.Recording;
-import dev.pando.sqlite.internal.transactional.engine.ChangeCounters;
 import dev.pando.sqlite.internal.transactional.engine.SqlClassifier;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.sqlite.core.Codes;
 import org.sqlite.core.DB;
 
 /**
@@ -26,11 +26,14 @@ public final class PrivateReader implements Backend, AutoCloseable {
     private final Snapshots owner;
     private final SnapshotReader reader;
     private final Link link;
+    private final NativeCounters nativeCounters;
     private final BooleanSupplier shouldStop;
-    private final ChangeCounters counters;
 
     /** The settings and the counters of the application's connection. */
     private Recording.State state = new Recording.State(false, 0, 0, 0);
+
+    /** SQLite's own {@code total_changes()} before the running write; null if there is none. */
+    private @Nullable Long totalBeforeWrite;
 
     private volatile boolean isInTransaction;
     private volatile long usedNanos = System.nanoTime();
@@ -40,15 +43,59 @@ public final class PrivateReader implements Backend, AutoCloseable {
         this.owner = owner;
         this.reader = reader;
         this.link = reader.link;
+        this.nativeCounters = new NativeCounters(link);
         this.shouldStop = () -> {
             touch();
             return isClosed || shouldStop.getAsBoolean();
         };
-        this.counters = new ChangeCounters(link);
-        reader.define("changes", counters::visibleChanges);
+        reader.lendTo(state, this.shouldStop);
         link.onRollback(() -> isInTransaction = false);
-        link.run("ATTACH 'file:pando?mode=memory' AS pando_local");
-        link.run("CREATE TABLE pando_local.pando_reset (id INTEGER PRIMARY KEY, one UNIQUE)");
+        reader.define("total_changes", this::visibleTotal);
+    }
+
+    private long visibleTotal() {
+        try {
+            long ofWrite =
+                    totalBeforeWrite == null ? 0 : link.connection.getDatabase().total_changes() - totalBeforeWrite;
+            return counters().totalChanges() + ofWrite;
+        } catch (SQLException e) {
+            throw link.links.failure(e);
+        }
+    }
+
+    @Override
+    public Compiled compile(StatementPool pool, String sql) throws SQLException {
+        boolean isWrite = pool.parse(sql).isWrite();
+        boolean needsCounters =
+                read(() -> nativeCounters.differFrom(counters()) && (isWrite || nativeCounters.mayBeReadBy(sql)));
+        if (needsCounters) {
+            sendCounters();
+        }
+        return Backend.super.compile(pool, sql);
+    }
+
+    /** A failure closes this reader. */
+    private void sendCounters() throws SQLException {
+        try {
+            runUninterrupted(() -> nativeCounters.set(counters()));
+        } catch (SQLException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private interface OwnWork {
+        void run() throws SQLException;
+    }
+
+    /** Runs statements of this reader's own. A timeout must not interrupt them, which would roll the transaction back. */
+    private void runUninterrupted(OwnWork work) throws SQLException {
+        reader.endLoan();
+        try {
+            work.run();
+        } finally {
+            reader.lendTo(state, shouldStop);
+        }
     }
 
     public StatementPool pool() {
@@ -57,7 +104,7 @@ public final class PrivateReader implements Backend, AutoCloseable {
 
     /** Begins a transaction on the applied state, and returns that state. */
     public Head begin(Recording.State connection) throws SQLException {
-        return runChecked(() -> {
+        return read(() -> {
             useSettingsOf(connection);
             reader.pin(/* changes= */ 0);
             isInTransaction = true;
@@ -75,10 +122,8 @@ public final class PrivateReader implements Backend, AutoCloseable {
                 link.set(setting.assignment(setting.isOnIn(connection.settings())));
             }
         }
-        if (connection.lastRowId() != state.lastRowId()) { // only an insert can set SQLite's own value
-            link.run("REPLACE INTO pando_local.pando_reset VALUES (?, 1)", connection.lastRowId());
-        }
         state = connection;
+        reader.lendTo(state, shouldStop);
     }
 
     /** Switches a setting inside a transaction. A failure closes this reader. */
@@ -89,8 +134,7 @@ public final class PrivateReader implements Backend, AutoCloseable {
         } catch (RuntimeException e) {
             close();
         }
-        int settings = setting.switchedIn(state.settings(), isOn);
-        state = new Recording.State(state.hasForeignKeys(), settings, state.lastRowId(), state.changedRows());
+        state = new Recording.State(state.hasForeignKeys(), setting.switchedIn(state.settings(), isOn), counters());
     }
 
     /** Keeps the transaction from counting as forgotten. Called by any thread. */
@@ -111,18 +155,6 @@ public final class PrivateReader implements Backend, AutoCloseable {
     /** Throws if this reader is {@linkplain #isClosed closed}, whatever the call has returned. */
     @Override
     public <T> T read(Call<T> call) throws SQLException {
-        reader.lendTo(state, shouldStop);
-        try {
-            return runChecked(() -> {
-                counters.startStatement(state.changedRows());
-                return call.run();
-            });
-        } finally {
-            reader.endLoan(); // a timeout must not interrupt this reader's own statements
-        }
-    }
-
-    private <T> T runChecked(Call<T> call) throws SQLException {
         touch();
         requireOpen();
         try {
@@ -152,57 +184,73 @@ public final class PrivateReader implements Backend, AutoCloseable {
     public Result write(Compiled statement, List<@Nullable Object> values, Runnable rollBack) throws SQLException {
         ParsedSql sql = statement.parsed;
         DB database = link.connection.getDatabase();
+        long totalBefore = read(database::total_changes);
+        totalBeforeWrite = totalBefore;
         try {
-            Result result = read(() -> {
-                Rows rows = statement.readAll(values);
-                if (sql.isDml()) {
-                    setCounters(state.lastRowId(), database.changes());
+            return read(() -> {
+                Rows rows = null;
+                SQLException failure = null;
+                try {
+                    rows = statement.readAll(values);
+                } catch (SQLException e) {
+                    failure = e;
                 }
-                return new Result(rows, counters.totalSinceStart());
+                long total = database.total_changes() - totalBefore;
+                long changedRows = sql.isDml() ? database.changes() : changedRows();
+                setCounters(new Counters(
+                        nativeCounters.lastRowId(), changedRows, counters().totalChanges() + total));
+                if (failure != null && !mayHaveKeptRows(failure, total)) {
+                    throw failure;
+                }
+                return new Result(rows, total, failure);
             });
-            noteLastRowId();
-            return result;
         } catch (SQLException e) {
-            noteLastRowId();
             if (sql.isDml()) {
-                setCounters(state.lastRowId(), 0);
+                setCounters(new Counters(lastRowId(), 0, counters().totalChanges()));
             }
             if (!isInTransaction) {
                 rollBack.run();
             }
             throw e;
         } finally {
+            totalBeforeWrite = null;
             if (!sql.isDml()) {
                 pool().clear();
             }
         }
     }
 
-    private void noteLastRowId() throws SQLException {
-        long lastRowId = runChecked(() -> link.count("SELECT last_insert_rowid()"));
-        setCounters(lastRowId, state.changedRows());
+    /** Returns whether a failed write may have left rows, as under {@code OR FAIL}. */
+    private boolean mayHaveKeptRows(SQLException failure, long totalChanges) {
+        return failure.getErrorCode() == Codes.SQLITE_CONSTRAINT && isInTransaction && totalChanges > 0;
+    }
+
+    @Override
+    public Counters counters() {
+        return state.counters();
     }
 
     @Override
     public long lastRowId() {
-        return state.lastRowId();
+        return counters().lastRowId();
     }
 
     @Override
     public long changedRows() {
-        return state.changedRows();
+        return counters().changedRows();
     }
 
     @Override
-    public void setCounters(long lastRowId, long changedRows) {
-        state = new Recording.State(state.hasForeignKeys(), state.settings(), lastRowId, changedRows);
+    public void setCounters(Counters counters) {
+        state = state.with(counters);
+        reader.lendTo(state, shouldStop);
     }
 
     /** Runs a statement that sets, releases or rolls back to a savepoint. A failure closes this reader. */
     public void control(String sql) {
         try {
             if (isInTransaction) {
-                link.execute(sql);
+                runUninterrupted(() -> link.execute(sql));
             }
         } catch (SQLException e) {
             close();
@@ -211,8 +259,8 @@ public final class PrivateReader implements Backend, AutoCloseable {
 
     @Override
     public void commit() throws SQLException {
-        boolean unused = runChecked(() -> {
-            link.execute("COMMIT");
+        boolean unused = read(() -> {
+            runUninterrupted(() -> link.execute("COMMIT"));
             return true;
         });
         isInTransaction = false;

@@ -96,8 +96,10 @@ public final class Snapshot implements Backend {
     }
 
     @Override
-    public void setCounters(long lastRowId, long changedRows) {
-        reader.setCounters(lastRowId, changedRows);
+    public synchronized void setCounters(Counters counters) {
+        if (!isReturned) {
+            reader.setCounters(counters);
+        }
     }
 
     public void addUser() {

@@ -2,6 +2,7 @@ package dev.pando.jdbc.internal.store;
 
 import dev.pando.sqlite.internal.connection.Link;
 import dev.pando.sqlite.internal.connection.SqlFunction;
+import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.jdbc.StatementPool;
 import dev.pando.sqlite.internal.transactional.Recording;
 import dev.pando.sqlite.internal.transactional.engine.SqlClassifier;
@@ -21,7 +22,7 @@ final class SnapshotReader {
     final StatementPool pool;
     final long openedAtReloads;
 
-    /** The counters of the application's connection, for {@code last_insert_rowid()} and {@code changes()}. */
+    /** The counters of the application's connection, for functions such as {@code changes()}. */
     private Recording.State borrowerState = new Recording.State(false, 0, 0, 0);
 
     /** Called often while a statement runs. */
@@ -47,12 +48,11 @@ final class SnapshotReader {
         }
     }
 
-    /** Returns a reader that reports the counters of each borrower instead of SQLite's own. */
-    static SnapshotReader shared(Link link, long openedAtReloads) {
-        SnapshotReader reader = new SnapshotReader(link, openedAtReloads);
-        reader.define("last_insert_rowid", () -> reader.borrowerState.lastRowId());
-        reader.define("changes", () -> reader.borrowerState.changedRows());
-        return reader;
+    /** Makes SQL see the borrower's counters. That suffices for a reader that runs no trigger. */
+    void replaceCounters() {
+        define("last_insert_rowid", () -> borrowerState.counters().lastRowId());
+        define("changes", () -> borrowerState.counters().changedRows());
+        define("total_changes", () -> borrowerState.counters().totalChanges());
     }
 
     void define(String name, LongSupplier value) {
@@ -71,9 +71,8 @@ final class SnapshotReader {
         shouldStop = stopCheck;
     }
 
-    void setCounters(long lastRowId, long changedRows) {
-        borrowerState =
-                new Recording.State(borrowerState.hasForeignKeys(), borrowerState.settings(), lastRowId, changedRows);
+    void setCounters(Backend.Counters counters) {
+        borrowerState = borrowerState.with(counters);
     }
 
     void endLoan() {
