@@ -19,7 +19,7 @@ public final class ChangeCounters {
     private long changesAtStart;
     private long totalAtStart;
 
-    public ChangeCounters(Link link) {
+    ChangeCounters(Link link) {
         this.link = link;
     }
 
@@ -34,7 +34,7 @@ public final class ChangeCounters {
      * Returns the result of {@code changes()} for the handler. SQLite's own count may be that of one of the store's
      * statements, until the running statement or a step of its triggers has changed it.
      */
-    public long visibleChanges() {
+    long visibleChanges() {
         return changes() == changesAtStart && totalSinceStart() == 0 ? ofHandler : changes();
     }
 
