@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.sqlite.SQLiteOpenMode;
 
 /**
- * Tells which URLs reach the same throwaway database, by the rules that SQLite has for databases in memory. Immutable.
+ * Identifies a throwaway database. Two URLs share one exactly if SQLite would share it in memory. Immutable.
  *
  * @param key equal for the URLs that share a database; empty if each connection has its own
  */
