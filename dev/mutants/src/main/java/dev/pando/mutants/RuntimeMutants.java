@@ -36,8 +36,11 @@ final class RuntimeMutants {
                             "SurvivorLog.open(directory)")),
             Mutant.of(
                             "sole-voter-forgets-whom-it-elected",
-                            "A sole voter that has lost its vote does not ask a removed server that it may have elected.",
-                            RAFT.edit("runtime/repair/SafeTermFinder", "localVoters() == 1 ?", "false ?"))
+                            "A voter that has lost its vote does not ask a removed server that it may have elected.",
+                            RAFT.edit(
+                                    "runtime/repair/SafeTermFinder",
+                                    "return voters(localConfigurations.stream());",
+                                    "return Stream.empty();"))
                     .ruleTestsAlone("It needs a vote that is lost just after the removal of the other voters."),
             Mutant.of(
                     "restored-vote-takes-no-term-from-the-poll",

@@ -108,11 +108,11 @@ final class SafeTermFinder {
     }
 
     /**
-     * Returns all voters in the log of a sole voter. Its vote alone may have elected a removed voter, before it could
-     * know that the removal was committed.
+     * Returns all voters in this member's log. The lost vote may be for a removed one, which it could elect alone, or
+     * with a peer that restarts and forgets that the removal is committed.
      */
     private Stream<Server> formerVoters() {
-        return localVoters() == 1 ? voters(localConfigurations.stream()) : Stream.empty();
+        return voters(localConfigurations.stream());
     }
 
     private static Stream<Server> voters(Stream<ConfigurationAt> configurations) {

@@ -103,14 +103,23 @@ final class SafeTermFinderTest {
         assertThat(finder.isComplete()).as("with a third voter").isFalse();
     }
 
-    /** Two voters had to agree to the removal, but this member's log may not show that it is committed. */
+    /**
+     * The peer may restart, forget that the removal is committed, and elect the removed server together with the lost
+     * vote. As a later sole voter, this member could then win the same term.
+     */
     @Test
-    void removedServerIsNotAwaited() {
+    void removedVoterIsAwaitedUnlessTheMembersOwnLogShowsTheRemovalAsCommitted() {
         SafeTermFinder finder = finder(at(3, SELF, B, C), at(8, SELF, B));
-        replies(finder, B, 4, 3, 3, SELF, B, C);
-        assertThat(finder.awaited()).containsExactly(C);
         replies(finder, B, 4, 8, 2, SELF, B);
+        assertThat(finder.awaited()).containsExactly(C);
+        assertThat(finder.isComplete()).isFalse();
+        replies(finder, C, 5, 3, 3, SELF, B, C);
         assertThat(finder.isComplete()).isTrue();
+        assertThat(finder.term()).isEqualTo(5);
+
+        SafeTermFinder later = finder(at(8, SELF, B));
+        replies(later, B, 4, 8, 2, SELF, B);
+        assertThat(later.isComplete()).isTrue();
     }
 
     /** The lost vote alone could have elected the removed server, in a term that the learner has not seen. */
