@@ -12,7 +12,7 @@ mtype = {
     TERMS_ALWAYS_SUFFICE,   /* the rule for two voters applies to any number */
     AWAITS_ONLY_VOTERS,     /* the rule for two voters ignores learners */
     IGNORES_PEER_VOTERS,    /* the rule for two voters counts only the voters in the member's own log */
-    TRUSTS_LEARNER,         /* the mutant sole-voter-forgets-whom-it-elected */
+    TRUSTS_PEERS_COMMIT,    /* the mutant sole-voter-forgets-whom-it-elected */
 
     /* Goals, each of which must be reachable. */
     RESUMES_AFTER_COMMIT,
@@ -100,7 +100,7 @@ inline findRequiredServers() {
     listConfigurations(victim, server[victim].configIndex);
     formerVoters = listedVoters;
     listConfigurations(victim, knownConfigIndex);
-    formerVoters = (SIZE(listedVoters) == 1 && VARIANT != TRUSTS_LEARNER -> formerVoters : NONE);
+    formerVoters = (VARIANT == TRUSTS_PEERS_COMMIT -> NONE : formerVoters);
     required = listedServers;
     for (k : 0 .. SERVERS - 1) {
         required = required | (reply[k].configIndex == knownConfigIndex -> reply[k].servers : NONE)

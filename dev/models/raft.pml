@@ -1,5 +1,6 @@
 /*
- * The part of Raft that the repair rules depend on: elections, replication, commitment and membership changes.
+ * The part of Raft that the repair rules depend on: elections, replication, commitment and membership changes, and the
+ * commits and reads that take a follower one round trip.
  * Section numbers refer to the Raft dissertation. The including model first includes scenarios.pml.
  *
  * Each step is atomic, and durable except for what restart loses. A request takes effect when it is sent, and its
@@ -11,6 +12,19 @@ mtype = { FOLLOWER, CANDIDATE, LEADER, REPAIRING };
 
 /* Weakened rules of the core, which lost-vote recovery depends on. */
 mtype = { VOTES_FOR_REMOVED, SENDS_UNRECORDED_TERM };
+
+/* Weakened rules of announcements and forwarded reads, and a goal. */
+mtype = {
+    ANNOUNCES_UNSYNCED,     /* the leader announces entries that it may still lose */
+    ANY_PAIR_SUFFICES,      /* the leader and the follower need not be a quorum */
+    IGNORES_OUTGOING,       /* in joint consensus, the two need only be a majority of C_new */
+    COMMITS_ANY_TERM,       /* the follower commits an entry of an earlier term by itself */
+    KEEPS_ANNOUNCEMENT,     /* an announcement still counts in the follower's next term */
+    READS_COMMIT_INDEX,     /* a read index does not cover the announced entries */
+    READS_IN_ANY_TERM,      /* a request confirms the leadership whatever term it states */
+    READS_FOR_ANY_PAIR,     /* a request confirms the leadership although the two are no quorum */
+    FOLLOWER_COMMITS_FIRST
+};
 
 typedef Entry {
     byte term;
@@ -26,6 +40,7 @@ typedef Server {
     byte configIndex;           /* the index of the latest configuration known to be committed */
     byte votes;                 /* candidate only: the set of servers that granted a vote */
     byte commitIndex;           /* leader only */
+    byte announcedIndex;        /* the durable index that this leader has announced, or this follower has received */
     byte matchIndex[SERVERS]    /* leader only */
 }
 
@@ -36,8 +51,12 @@ bool hadElection[MAX_TERM + 1];     /* by term, whether a server has won it */
 byte committedTerm[MAX_INDEX + 1];  /* by index, the term of the committed entry; 0 if there is none */
 byte committedIn[MAX_INDEX + 1];    /* by index, the term of the first leader that committed the entry */
 
+/* The one request for a read index that is in flight: its sender, that sender's term, and what it must cover. */
+byte reader, readTerm, readFloor;
+
 /* Scratch variables, which are not part of the state. A failed assertion prints the name of its property. */
 hidden byte i, k, agreeing, nextIndex, electionSafety, leaderCompleteness, stateMachineSafety, goalNotReached;
+hidden byte readIsCurrent, keptIndex;
 
 #define MIN(a, b) ((a) < (b) -> (a) : (b))
 #define MAX(a, b) ((a) > (b) -> (a) : (b))
@@ -83,6 +102,7 @@ inline becomeFollower(s) {
     }
     server[s].votes = 0;
     server[s].commitIndex = 0;
+    server[s].announcedIndex = (VARIANT == KEEPS_ANNOUNCEMENT && !isLeader(s) -> server[s].announcedIndex : 0);
     server[s].role = FOLLOWER
 }
 
@@ -155,6 +175,17 @@ inline propose(s) {
     append(s, server[s].term, latestNumber(s))
 }
 
+inline recordCommit(s, index) {
+    for (i : 1 .. index) {
+        stateMachineSafety = committedTerm[i] == 0 || committedTerm[i] == termAt(s, i);
+        assert(stateMachineSafety);
+        committedTerm[i] = termAt(s, i);
+        committedIn[i] = (committedIn[i] == 0 -> server[s].term : committedIn[i])
+    }
+    commitConfigurations(s, index);
+    checkLeaderCompleteness()
+}
+
 /* Commitment.advance: an entry of the leader's term commits once a quorum has it, with all earlier ones (§3.6.2). */
 inline advanceCommitIndex(s) {
     for (i : server[s].commitIndex + 1 .. server[s].lastIndex) {
@@ -168,14 +199,7 @@ inline advanceCommitIndex(s) {
         fi
     }
     printf("%c commits up to entry %d\n", NAME(s), server[s].commitIndex);
-    for (i : 1 .. server[s].commitIndex) {
-        stateMachineSafety = committedTerm[i] == 0 || committedTerm[i] == termAt(s, i);
-        assert(stateMachineSafety);
-        committedTerm[i] = termAt(s, i);
-        committedIn[i] = (committedIn[i] == 0 -> server[s].term : committedIn[i])
-    }
-    commitConfigurations(s, server[s].commitIndex);
-    checkLeaderCompleteness()
+    recordCommit(s, server[s].commitIndex)
 }
 
 /*
@@ -220,7 +244,9 @@ inline reconfigure(s) {
 
 inline replicate(l, s) {
     printf("%c replicates to %c\n", NAME(l), NAME(s));
+    keptIndex = (server[s].term == server[l].term -> server[s].announcedIndex : 0);
     becomeFollower(s);
+    server[s].announcedIndex = MAX(server[s].announcedIndex, keptIndex);
     raiseTerm(s, server[l].term);
     nextIndex = 1;
     do
@@ -238,6 +264,61 @@ inline replicate(l, s) {
     commitConfigurations(s, nextIndex)
 }
 
+/* Announcements.formsQuorum */
+#define pairOf(l, s)        (ONLY(l) | ONLY(s))
+#define formsQuorum(l, s)   (isQuorum(pairOf(l, s), latestConfig(l)) \
+    || (VARIANT == IGNORES_OUTGOING && isMajority(pairOf(l, s), latestConfig(l).voters)))
+
+/* Announcements.announce. The leader syncs its whole log first, and the follower may act on the index at any time. */
+#define mayAnnounce(l, s) (HAS(AWAITING, s) && isLeader(l) && server[s].role == FOLLOWER \
+    && server[s].term == server[l].term && server[l].lastIndex > server[l].commitIndex \
+    && (formsQuorum(l, s) || VARIANT == ANY_PAIR_SUFFICES))
+
+inline announce(l, s) {
+    printf("%c announces entry %d to %c\n", NAME(l), server[l].lastIndex, NAME(s));
+    server[l].announcedIndex = server[l].lastIndex;
+    server[s].announcedIndex = server[l].lastIndex
+}
+
+/* Announcements.commitIfSynced */
+#define onBothDisks(s) MIN(server[s].announcedIndex, server[s].lastIndex)
+#define mayCommitAnnounced(s) (server[s].role == FOLLOWER && onBothDisks(s) > 0 \
+    && (termAt(s, onBothDisks(s)) == server[s].term || VARIANT == COMMITS_ANY_TERM))
+
+inline commitAnnounced(s) {
+    nextIndex = onBothDisks(s);
+    printf("%c commits up to entry %d by itself\n", NAME(s), nextIndex);
+    if
+    :: committedTerm[nextIndex] == 0 -> reach(FOLLOWER_COMMITS_FIRST)
+    :: else
+    fi;
+    recordCommit(s, nextIndex)
+}
+
+/* LeaderRequestRouter.requestReadIndex. The request replaces the previous one, and may reach any leader at any time. */
+inline requestReadIndex(s) {
+    printf("%c requests a read index in term %d\n", NAME(s), server[s].term);
+    reader = s;
+    readTerm = server[s].term;
+    for (i : 1 .. MAX_INDEX) {
+        readFloor = (committedTerm[i] > 0 -> i : readFloor)
+    }
+    skip
+}
+
+/* Reads.isConfirmedBy and onConfirmedRead. The model omits the wait for the commit of the announced entries. */
+#define mayConfirmRead(l) (readTerm > 0 && reader != l && isLeader(l) \
+    && termAt(l, server[l].commitIndex) == server[l].term \
+    && (readTerm == server[l].term || VARIANT == READS_IN_ANY_TERM) \
+    && (formsQuorum(l, reader) || VARIANT == READS_FOR_ANY_PAIR))
+
+inline confirmRead(l) {
+    printf("%c confirms the read of %c\n", NAME(l), NAME(reader));
+    nextIndex = (VARIANT == READS_COMMIT_INDEX -> 0 : server[l].announcedIndex);
+    readIsCurrent = MAX(server[l].commitIndex, nextIndex) >= readFloor;
+    assert(readIsCurrent)
+}
+
 /* The stored commit index lags. But it is written with each entry, so it covers all configurations but the latest. */
 #define mayForgetCommit(s) (server[s].configIndex > 0 && configNumber(s, server[s].configIndex) == latestNumber(s))
 
@@ -248,7 +329,8 @@ inline forgetCommit(s) {
 }
 
 /* A leader sends entries while still writing them, so it may restart without entries that followers have (§10.2.1). */
-#define mayBeUnsynced(s) (isLeader(s) && lastTerm(s) == server[s].term && server[s].lastIndex > server[s].commitIndex)
+#define mayBeUnsynced(s) (isLeader(s) && lastTerm(s) == server[s].term && server[s].lastIndex > server[s].commitIndex \
+    && (server[s].lastIndex > server[s].announcedIndex || VARIANT == ANNOUNCES_UNSYNCED))
 
 inline restart(s) {
     do
@@ -267,6 +349,9 @@ proctype Member(byte self) {
     :: d_step { mayPropose(self) -> propose(self) }
     :: d_step { mayReconfigure(self) -> reconfigure(self) }
     :: d_step { isLeader(self) -> advanceCommitIndex(self) }
+    :: d_step { mayCommitAnnounced(self) -> commitAnnounced(self) }
+    :: d_step { HAS(READING, self) && isRunning(self) -> requestReadIndex(self) }
+    :: d_step { mayConfirmRead(self) -> confirmRead(self) }
     :: atomic { HAS(RESTARTING, self) && isRunning(self) -> restart(self) }
     od
 }
@@ -275,6 +360,7 @@ proctype Link(byte self; byte peer) {
     do
     :: d_step { mayVoteFor(self, peer) -> voteFor(self, peer) }
     :: d_step { mayReplicate(peer, self) -> replicate(peer, self) }
+    :: d_step { mayAnnounce(peer, self) -> announce(peer, self) }
     od
 }
 

@@ -10,6 +10,11 @@
  * VICTIMS      the servers whose storage may become corrupt
  * RESTARTING   the servers that may restart, and lose what they have not synced
  * POLLED       the servers that may reply to a member that has lost its vote
+ *
+ * These sets are empty unless the scenario defines them:
+ *
+ * AWAITING     the servers to which a leader may announce its durable index
+ * READING      the servers that may request a read index
  */
 
 /* A set of servers is a bit mask. */
@@ -85,6 +90,18 @@ inline configuration(newVoters, oldVoters, learners) {
 #define RESTARTING D
 #define CONFIGURATIONS configuration(A | B | C | D, NONE, NONE); configuration(A | B | D, NONE, NONE)
 
+#elif defined(BRIEFLY_FOUR)
+#define SERVERS 4
+#define MAX_TERM 2
+#define MAX_INDEX 2
+#define CANDIDATES (B | C)
+#define VICTIMS A
+#define RESTARTING D
+#define CONFIGURATIONS \
+    configuration(A | B | D, NONE, C); \
+    configuration(A | B | C | D, NONE, NONE); \
+    configuration(A | B | D, NONE, NONE)
+
 #elif defined(THREE_TO_TWO)
 #define SERVERS 3
 #define MAX_TERM 3
@@ -130,8 +147,83 @@ inline configuration(newVoters, oldVoters, learners) {
     configuration(A | B | C, NONE, NONE); \
     configuration(A, A | B | C, NONE); \
     configuration(A, NONE, B)
+
+#elif defined(SINGLE_STEPS)
+#define SERVERS 3
+#define MAX_TERM 2
+#define MAX_INDEX 3
+#define CONFIGURATIONS \
+    configuration(A | B | C, NONE, NONE); \
+    configuration(A | B, NONE, NONE); \
+    configuration(A, NONE, NONE)
+
+#elif defined(ANNOUNCED_THREE)
+#define SERVERS 3
+#define MAX_TERM 3
+#define MAX_INDEX 2
+#define AWAITING ALL
+#define CONFIGURATIONS configuration(A | B | C, NONE, NONE)
+
+#elif defined(ANNOUNCED_READS)
+#define SERVERS 3
+#define MAX_TERM 2
+#define MAX_INDEX 2
+#define AWAITING ALL
+#define READING A
+#define CONFIGURATIONS configuration(A | B | C, NONE, NONE)
+
+#elif defined(ANNOUNCED_TERMS)
+#define SERVERS 3
+#define MAX_TERM 4
+#define MAX_INDEX 2
+#define CANDIDATES (B | C)
+#define VICTIMS NONE
+#define RESTARTING NONE
+#define AWAITING A
+#define CONFIGURATIONS configuration(A | B | C, NONE, NONE)
+
+#elif defined(ANNOUNCED_LEARNER)
+#define SERVERS 4
+#define MAX_TERM 2
+#define MAX_INDEX 2
+#define CANDIDATES C
+#define VICTIMS NONE
+#define RESTARTING NONE
+#define AWAITING ALL
+#define READING D
+#define CONFIGURATIONS configuration(A | B | C, NONE, D); configuration(A | B | C | D, NONE, NONE)
+
+#elif defined(ANNOUNCED_JOINT)
+#define SERVERS 4
+#define MAX_TERM 2
+#define MAX_INDEX 2
+#define CANDIDATES (C | D)
+#define VICTIMS NONE
+#define RESTARTING NONE
+#define AWAITING ALL
+#define READING D
+#define CONFIGURATIONS \
+    configuration(A | B | C, NONE, D); \
+    configuration(B | D, A | B | C, NONE); \
+    configuration(B | D, NONE, NONE)
+
+#elif defined(ANNOUNCED_SHRINK)
+#define SERVERS 3
+#define MAX_TERM 2
+#define MAX_INDEX 2
+#define AWAITING ALL
+#define CONFIGURATIONS \
+    configuration(A | B | C, NONE, NONE); \
+    configuration(A | B, NONE, NONE); \
+    configuration(A, NONE, NONE)
 #endif
 
+#ifndef AWAITING
+#define AWAITING NONE
+#endif
+#ifndef READING
+#define READING NONE
+#endif
 #ifndef CANDIDATES
 #define CANDIDATES ALL
 #endif

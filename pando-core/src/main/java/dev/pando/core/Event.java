@@ -97,6 +97,18 @@ public sealed interface Event {
     }
 
     /**
+     * Like {@link Read}, if the caller knows that no later leader was elected before the read began: from a lease, or
+     * from {@link RaftCore#isConfirmedBy}.
+     */
+    record ConfirmedRead(long requestId) implements Event {}
+
+    /**
+     * A caller on another member waits for entries up to an index. If that member and this leader are a quorum, the
+     * leader sends it {@link Message.Synced} for those entries.
+     */
+    record Awaited(MemberId member, long index) implements Event {}
+
+    /**
      * Bootstraps a cluster by appending the first entry of an empty log. Valid only on a member with no configuration.
      * Answered by {@link Outcome.Reconfiguring} or {@link Outcome.Refused}.
      *

@@ -12,6 +12,9 @@ final class FollowerState extends RoleState {
     /** The index up to which this log is known to match the leader's. Decreases only if a snapshot replaces the log. */
     long verifiedIndex;
 
+    /** The index up to which the leader has announced that its log is durable. Never decreases. */
+    long announcedIndex;
+
     /** The highest read round received from the leader (§6.4). Never decreases. */
     long round;
 
@@ -32,6 +35,7 @@ final class FollowerState extends RoleState {
         FollowerState copy = new FollowerState();
         copy.leader = leader;
         copy.verifiedIndex = verifiedIndex;
+        copy.announcedIndex = announcedIndex;
         copy.round = round;
         copy.isResponseDue = isResponseDue;
         copy.earlyPreVote = earlyPreVote;
@@ -41,6 +45,8 @@ final class FollowerState extends RoleState {
 
     @Override
     @Nullable Object[] values() {
-        return new @Nullable Object[] {leader, verifiedIndex, round, isResponseDue, earlyPreVote, earlyPreVoteTicks};
+        return new @Nullable Object[] {
+            leader, verifiedIndex, announcedIndex, round, isResponseDue, earlyPreVote, earlyPreVoteTicks
+        };
     }
 }

@@ -44,7 +44,7 @@ final class LeaderState extends RoleState {
     /** The latest unconfirmed round whose confirmation may grant a lease, or 0 if there is none. */
     long leaseRound;
 
-    /** Batches waiting for a quorum to respond, in round order. */
+    /** Batches waiting for a quorum to respond, or for announced entries to commit, oldest first. */
     final Deque<ReadBatch> readBatches = new ArrayDeque<>();
 
     /** The target of the leadership transfer in progress (§3.10), or null. */
@@ -65,10 +65,11 @@ final class LeaderState extends RoleState {
     /**
      * Reads that are served together.
      *
-     * @param round the round that a quorum must respond to
-     * @param index the commit index when the round was opened
+     * @param round the first round that is opened after the reads arrived
+     * @param index the highest index that any member may have known to be committed when the batch was formed
+     * @param isConfirmed whether the leadership is confirmed without a quorum's response to the round
      */
-    record ReadBatch(long round, long index, List<Long> requestIds) {}
+    record ReadBatch(long round, long index, boolean isConfirmed, List<Long> requestIds) {}
 
     LeaderState(long term, long firstIndex, long baseTimeMs, long electedNanos) {
         this.term = term;

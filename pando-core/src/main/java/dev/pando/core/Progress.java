@@ -41,6 +41,18 @@ final class Progress extends ByValue {
     /** The highest read round that the follower has responded to (§6.4). Never decreases. */
     long acknowledgedRound;
 
+    /** The index up to which a caller on the follower waits for entries. Never decreases. */
+    long awaitedIndex;
+
+    /** The highest durable index {@linkplain Announcements announced} to the follower. Never decreases. */
+    long announcedIndex;
+
+    /** The latest round in which the follower has reported how far its log is durable, or 0. */
+    long reportedRound;
+
+    /** The index in that report. */
+    long reportedIndex;
+
     /** Ticks since the follower's last response, or since the leader was elected or the follower was added. */
     int silentTicks;
 
@@ -95,6 +107,10 @@ final class Progress extends ByValue {
         isHeartbeatDue = other.isHeartbeatDue;
         sentCommitIndex = other.sentCommitIndex;
         acknowledgedRound = other.acknowledgedRound;
+        awaitedIndex = other.awaitedIndex;
+        announcedIndex = other.announcedIndex;
+        reportedRound = other.reportedRound;
+        reportedIndex = other.reportedIndex;
         silentTicks = other.silentTicks;
         hasAnswered = other.hasAnswered;
         transitTicks = other.transitTicks;
@@ -219,6 +235,10 @@ final class Progress extends ByValue {
             isHeartbeatDue,
             sentCommitIndex,
             acknowledgedRound,
+            awaitedIndex,
+            announcedIndex,
+            reportedRound,
+            reportedIndex,
             silentTicks,
             hasAnswered,
             transitTicks,

@@ -10,6 +10,7 @@ import dev.pando.core.message.Message.Inquiry;
 import dev.pando.core.message.Message.InstallRequest;
 import dev.pando.core.message.Message.Lacking;
 import dev.pando.core.message.Message.Removed;
+import dev.pando.core.message.Message.Synced;
 import dev.pando.core.message.Message.TimeoutNow;
 import dev.pando.core.message.Message.VoteRequest;
 import dev.pando.core.message.Message.VoteResponse;
@@ -38,6 +39,7 @@ public final class RaftCore {
     private final Following following;
     private final Replication replication;
     private final Commitment commitment;
+    private final Announcements announcements;
     private final Reads reads;
     private final Membership membership;
     private final LeadershipTransfer transfers;
@@ -66,7 +68,8 @@ public final class RaftCore {
         following = new Following(state, roles);
         replication = new Replication(state);
         commitment = new Commitment(state);
-        reads = new Reads(state, commitment);
+        announcements = new Announcements(state);
+        reads = new Reads(state, commitment, announcements);
         membership = new Membership(state, elections, appending, commitment);
         transfers = new LeadershipTransfer(state);
     }
@@ -125,6 +128,10 @@ public final class RaftCore {
             tick();
         } else if (event instanceof Event.Read read) {
             reads.onRead(read);
+        } else if (event instanceof Event.ConfirmedRead read) {
+            reads.onConfirmedRead(read);
+        } else if (event instanceof Event.Awaited awaited) {
+            whenLeading(leader -> announcements.onAwaited(leader, awaited));
         } else if (event instanceof Event.Loaded loaded) {
             whenLeading(leader -> replication.onLoaded(leader, loaded));
         } else if (event instanceof Event.Compacted compacted) {
@@ -179,6 +186,8 @@ public final class RaftCore {
             following.onInstallRequest(request);
         } else if (message instanceof AppendResponse response) {
             appendResponse(response);
+        } else if (message instanceof Synced synced) {
+            synced(synced);
         } else if (message instanceof VoteRequest request) {
             elections.onVoteRequest(request);
             membership.notifyIfRemoved(request.from());
@@ -205,14 +214,24 @@ public final class RaftCore {
             return;
         }
         replication.onAppendResponse(leader, progress, response);
-        reads.confirm(leader);
         transfers.onAcknowledged(leader, progress);
         advance(leader);
+    }
+
+    private void synced(Synced synced) {
+        LeaderState leader = state.leading();
+        if (leader == null) {
+            announcements.onAnnouncement(synced);
+        } else {
+            announcements.onReport(leader, synced);
+            reads.complete(leader);
+        }
     }
 
     /** Commits what is now durable on a quorum and continues the work that waited for it. */
     private void advance(LeaderState leader) {
         commitment.advance(leader);
+        reads.complete(leader);
         if (membership.isRemoved()) {
             stepDown(leader);
         } else {
@@ -235,6 +254,7 @@ public final class RaftCore {
         state.log.persisted(event.hardState().term(), event.lastIndex(), event.lastTerm());
         elections.onPersisted();
         following.onPersisted(durableBefore);
+        announcements.commitIfSynced();
         whenLeading(this::advance);
     }
 
@@ -249,6 +269,7 @@ public final class RaftCore {
             roles.becomeFollower(); // §6.2
             return;
         }
+        reads.tick(leader);
         transfers.tick(leader);
         membership.tick(leader);
         membership.proceed(leader);
@@ -273,7 +294,11 @@ public final class RaftCore {
                 || state.ballot.hasChanged()
                 || state.log.hasOutput()
                 || following.hasResponse()
-                || (leader != null && (!leader.newReads.isEmpty() || replication.hasWork(leader)));
+                || (leader != null && hasWork(leader));
+    }
+
+    private boolean hasWork(LeaderState leader) {
+        return !leader.newReads.isEmpty() || replication.hasWork(leader) || announcements.hasWork(leader);
     }
 
     /** Returns the output accumulated since the last call. Each output is returned only once. */
@@ -283,6 +308,7 @@ public final class RaftCore {
         if (leader != null) {
             reads.openRound(leader);
             replication.sendAll(leader);
+            announcements.announce(leader);
         }
         following.respond();
         return state.outbox.drain(state.log.takePersist(state.ballot.take()), state.log);
@@ -347,6 +373,15 @@ public final class RaftCore {
     /** Returns the highest index known to be committed. Never decreases. */
     public long commitIndex() {
         return state.log.commitIndex();
+    }
+
+    /**
+     * Returns the commit index, or on a leader the highest index that it has announced as durable, if that is higher. A
+     * follower may have committed and applied the entries up to it.
+     */
+    public long possiblyCommittedIndex() {
+        LeaderState leader = state.leading();
+        return leader == null ? commitIndex() : announcements.highestIndex(leader);
     }
 
     /** Returns the index before the first entry still in the log, or 0 if nothing was compacted (§5.1). */
@@ -442,6 +477,18 @@ public final class RaftCore {
     public boolean hasCommittedInTerm() {
         LeaderState leader = state.leading();
         return leader != null && commitment.hasCommittedInTerm(leader);
+    }
+
+    /**
+     * Returns whether a member's request for a read index confirms this member's leadership by itself. That holds if the
+     * two are a quorum, and the sender was still in this term after its reads began. No later leader can have been
+     * elected by then, because it would have needed the vote of one of them (§6.4).
+     *
+     * @param term the sender's term when it sent the request
+     */
+    public boolean isConfirmedBy(MemberId sender, long term) {
+        LeaderState leader = state.leading();
+        return leader != null && reads.isConfirmedBy(leader, sender, term);
     }
 
     /**

@@ -239,8 +239,14 @@ public sealed interface Packet {
      * Asks which index must be applied for a read to be linearizable. Answered by {@link ReadIndexReply}.
      *
      * @param leaseSuffices whether a leader that holds a lease may respond without contacting a quorum (§6.4.1)
+     * @param term the term of the member that has forwarded the request, or 0 if it states none
      */
-    record ReadIndex(long requestId, boolean leaseSuffices, boolean forwarded) implements Packet {}
+    record ReadIndex(long requestId, boolean leaseSuffices, boolean forwarded, long term) implements Packet {
+        /** Creates a request that states no term. */
+        public ReadIndex(long requestId, boolean leaseSuffices, boolean forwarded) {
+            this(requestId, leaseSuffices, forwarded, 0);
+        }
+    }
 
     record ReadIndexReply(long requestId, long index) implements Packet {}
 

@@ -19,6 +19,7 @@ final class Catalogue {
                     VersionMutants.ALL,
                     TransferMutants.ALL,
                     ReadMutants.ALL,
+                    AnnouncementMutants.ALL,
                     SessionMutants.ALL,
                     StorageMutants.ALL,
                     FormatMutants.ALL,

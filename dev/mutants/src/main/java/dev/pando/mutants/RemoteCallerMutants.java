@@ -42,8 +42,8 @@ final class RemoteCallerMutants {
                     "A follower forwards a linearizable read as a lease read.",
                     RAFT.edit(
                             "runtime/node/LeaderRequestRouter",
-                            "new Packet.ReadIndex(id, read.leaseSuffices(), true)",
-                            "new Packet.ReadIndex(id, true, true)")),
+                            "new Packet.ReadIndex(id, read.leaseSuffices(), true,",
+                            "new Packet.ReadIndex(id, true, true,")),
             Mutant.of(
                     "local-barrier-by-lease",
                     "A barrier is served from the lease.",

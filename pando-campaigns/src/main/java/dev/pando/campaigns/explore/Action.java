@@ -22,6 +22,12 @@ final class Action {
         /** A heartbeat is due. */
         HEARTBEAT,
         PROPOSE,
+        /** A read begins on the leader, which confirms its leadership with a round of heartbeats. */
+        READ,
+        /** A read begins on a leader that has no successor yet, as a lease guarantees. */
+        LEASE_READ,
+        /** A read begins on a follower, whose request reaches the leader. The argument pairs its term with it. */
+        FORWARDED_READ,
         /** Another member is reported unreachable. The argument is that member. */
         UNREACHABLE,
         /** The disk completes pending writes. The argument is how many, oldest first. */
@@ -54,7 +60,7 @@ final class Action {
         return kind.ordinal() << ARGUMENT_BITS | argument;
     }
 
-    /** Encodes an ordered pair of members as one argument. */
+    /** Encodes a member or a term, and then a member, as one argument. */
     static int pair(int first, int second) {
         return first * Bounds.MOST_MEMBERS + second;
     }

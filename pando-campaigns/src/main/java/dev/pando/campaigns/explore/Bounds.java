@@ -23,6 +23,8 @@ package dev.pando.campaigns.explore;
  * @param isDiskSlow whether other events may happen during a disk write; if false, a member with a pending disk
  *     operation does nothing else until the operation completes or the member crashes
  * @param preVote whether members run a pre-vote before campaigning
+ * @param announces whether every follower awaits every entry, so that leaders announce their durable indexes
+ * @param reads whether a read may begin, in any state and in any way
  * @param maxStates the number of states at which the exploration stops
  */
 public record Bounds(
@@ -42,6 +44,8 @@ public record Bounds(
         int bytesPerRequest,
         boolean isDiskSlow,
         boolean preVote,
+        boolean announces,
+        boolean reads,
         int maxStates) {
     static final int MOST_MEMBERS = 5;
 
@@ -64,6 +68,8 @@ public record Bounds(
             MOST,
             4,
             1 << 20,
+            false,
+            false,
             false,
             false,
             Integer.MAX_VALUE - 8);

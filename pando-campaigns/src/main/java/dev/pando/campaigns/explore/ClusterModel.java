@@ -26,15 +26,15 @@ final class ClusterModel {
         locals = new LocalSteps(cluster, permutations, messages);
         histories = new Histories(permutations);
         fingerprints = new Fingerprints(bounds, permutations, locals, messages, histories);
-        successors = new Successors(cluster, locals, messages);
+        successors = new Successors(cluster, locals, messages, histories);
         obsolete = new ObsoleteMessages(cluster);
-        properties = new WorldProperties(cluster.logs, locals, messages, histories);
+        properties = new WorldProperties(cluster, locals, messages, histories);
     }
 
     void start(World world) {
         int[] members = locals.start();
         System.arraycopy(members, 0, world.members, 0, members.length);
-        SafetyHistory nothing = new SafetyHistory(0, Logs.EMPTY, 0);
+        SafetyHistory nothing = new SafetyHistory(0, Logs.EMPTY, 0, SafetyHistory.NO_READ);
         int committed = cluster.committed();
         world.history = histories.number(
                 committed == Logs.EMPTY

@@ -78,7 +78,7 @@ final class LocalSteps extends Interner<ExploredMember> {
         ExploredMember after = after(step, action);
         boolean isCrash = Action.kind(action) == Action.Kind.CRASH;
         LocalProperties.check(cluster.logs, before, after, isCrash);
-        if (step.sent().isEmpty() && after.equals(before)) {
+        if (step.sent().isEmpty() && step.readIndex() == 0 && after.equals(before)) {
             return LocalStep.NOTHING;
         }
         int[] sent = new int[step.sent().size()];
@@ -86,8 +86,8 @@ final class LocalSteps extends Interner<ExploredMember> {
             sent[i] = messages.number(step.sent().get(i));
         }
         Integer next = find(after);
-        return new LocalStep(
-                next != null ? next : addState(number, action, after), sent, changes(before, after, step.sent()));
+        int changes = changes(before, after, step.sent()) | readChanges(action, step);
+        return new LocalStep(next != null ? next : addState(number, action, after), sent, changes, step.readIndex());
     }
 
     private ExploredMember after(MemberStep step, int action) {
@@ -110,6 +110,9 @@ final class LocalSteps extends Interner<ExploredMember> {
             case CAMPAIGN -> step.passUntilCampaign();
             case HEARTBEAT -> step.step(new Event.Tick());
             case PROPOSE -> step.step(new Event.Propose(0, Proposal.data(PAYLOAD)));
+            case READ -> step.step(new Event.Read(0, /* takesLease= */ false));
+            case LEASE_READ -> step.step(new Event.ConfirmedRead(0));
+            case FORWARDED_READ -> step.forwardedRead(Cluster.id(Action.second(argument)), Action.first(argument));
             case UNREACHABLE -> step.step(new Event.Unreachable(Cluster.id(argument)));
             case FINISH_WRITES -> step.finishWrites(argument);
             case FINISH_LOAD -> step.finishLoad();
@@ -158,6 +161,14 @@ final class LocalSteps extends Interner<ExploredMember> {
         return changes;
     }
 
+    private static int readChanges(int action, MemberStep step) {
+        int began = switch (Action.kind(action)) {
+            case READ, LEASE_READ, FORWARDED_READ -> LocalStep.READ_BEGAN;
+            default -> 0;
+        };
+        return step.readIndex() == 0 ? began : began | LocalStep.READ_ENDED;
+    }
+
     /** Adds a new state and all states that differ from it only in member names. */
     private int addState(int before, int action, ExploredMember after) {
         return addAll(p ->
@@ -177,7 +188,12 @@ final class LocalSteps extends Interner<ExploredMember> {
                         Action.pair(
                                 permutations.get(permutation)[Action.first(argument)],
                                 permutations.get(permutation)[Action.second(argument)]));
-            case CAMPAIGN, HEARTBEAT, PROPOSE, FINISH_WRITES, FINISH_LOAD, COMPACT, FETCH, CRASH -> action;
+            case FORWARDED_READ ->
+                Action.of(
+                        kind,
+                        Action.pair(Action.first(argument), permutations.get(permutation)[Action.second(argument)]));
+            case CAMPAIGN, HEARTBEAT, PROPOSE, READ, LEASE_READ, FINISH_WRITES, FINISH_LOAD, COMPACT, FETCH, CRASH ->
+                action;
         };
     }
 }

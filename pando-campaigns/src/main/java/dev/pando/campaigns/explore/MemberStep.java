@@ -2,12 +2,14 @@ package dev.pando.campaigns.explore;
 
 import dev.pando.core.CoreOptions;
 import dev.pando.core.Event;
+import dev.pando.core.Outcome;
 import dev.pando.core.RaftCore;
 import dev.pando.core.Ready;
 import dev.pando.core.Ready.Persist;
 import dev.pando.core.Role;
 import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.LogEntry;
+import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +38,9 @@ final class MemberStep {
 
     private final List<Message> sent = new ArrayList<>();
 
+    /** The index that a read has received in this step; 0 if none has. */
+    private long readIndex;
+
     MemberStep(Cluster cluster, ExploredMember before) {
         this.cluster = cluster;
         logs = cluster.logs;
@@ -49,6 +54,13 @@ final class MemberStep {
 
     void step(Event event) {
         core.step(event);
+    }
+
+    /** Begins a follower's read if its request confirms the leadership. Otherwise it would be an ordinary read. */
+    void forwardedRead(MemberId sender, long term) {
+        if (core.isConfirmedBy(sender, term)) {
+            core.step(new Event.ConfirmedRead(0));
+        }
     }
 
     /** Advances time by an election timeout, with no messages received. */
@@ -161,6 +173,9 @@ final class MemberStep {
 
     /** Drains the core's output and returns the resulting member state. */
     ExploredMember finish() {
+        if (cluster.bounds.announces()) {
+            core.followers().forEach(follower -> core.step(new Event.Awaited(follower.member(), Long.MAX_VALUE)));
+        }
         if (core.hasReady()) {
             drain(core.ready());
         }
@@ -185,11 +200,20 @@ final class MemberStep {
             writes.add(new Write(persist, covered, ready.messagesAfterPersist()));
         }
         loads.addAll(ready.loads());
+        for (Outcome outcome : ready.outcomes()) {
+            if (outcome instanceof Outcome.ReadIndex read) {
+                readIndex = read.index();
+            }
+        }
     }
 
     private void send(List<Message> messages) {
         messages.forEach(message -> LocalProperties.sentOnlyWhenDurable(logs, core.term(), log, disk, message));
         sent.addAll(messages);
+    }
+
+    long readIndex() {
+        return readIndex;
     }
 
     List<Message> sent() {

@@ -8,6 +8,7 @@ import dev.pando.core.message.Message.Inquiry;
 import dev.pando.core.message.Message.InstallRequest;
 import dev.pando.core.message.Message.Lacking;
 import dev.pando.core.message.Message.Removed;
+import dev.pando.core.message.Message.Synced;
 import dev.pando.core.message.Message.TimeoutNow;
 import dev.pando.core.message.Message.VoteRequest;
 import dev.pando.core.message.Message.VoteResponse;
@@ -82,7 +83,9 @@ final class Messages extends Interner<Message> {
         } else if (message instanceof Lacking m) {
             return new Lacking(from, to, m.term(), m.index());
         }
-        if (message instanceof InstallRequest m) {
+        if (message instanceof Synced m) {
+            return new Synced(from, to, m.term(), m.index(), m.round());
+        } else if (message instanceof InstallRequest m) {
             return new InstallRequest(from, to, m.term(), m.index(), renamed(m.source(), permutation));
         }
         return new TimeoutNow(from, to, message.term());

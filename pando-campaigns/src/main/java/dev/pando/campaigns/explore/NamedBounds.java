@@ -50,6 +50,35 @@ public enum NamedBounds {
             .crashes(1)
             .slowDisk()),
 
+    /** A leader that announces its durable index, one entry, one heartbeat, one crash, one read, slow disks. */
+    ANNOUNCED_READS(start(Start.LED, Network.ORDERED, 3)
+            .entries(1)
+            .heartbeats(1)
+            .crashes(1)
+            .slowDisk()
+            .announcements()
+            .reads()),
+    /** Leaders that announce their durable indexes, one more term, one entry, one read. */
+    ANNOUNCED_ELECTIONS(start(Start.LED, Network.ORDERED, 3)
+            .terms(1)
+            .entries(1)
+            .announcements()
+            .reads()),
+    /** {@link #SWAP} in one term, with announcements, one entry and one read. */
+    ANNOUNCED_SWAP(start(Start.REPLICATED, Network.ORDERED, 3)
+            .entries(1)
+            .jointChanges(1)
+            .announcements()
+            .reads()),
+    /** {@link #SWAP} without a crash, but with announcements. */
+    ANNOUNCED_SWAP_AND_ELECTION(
+            start(Start.REPLICATED, Network.ORDERED, 3).terms(1).jointChanges(1).announcements()),
+    /** The diverged logs of {@link #FIGURE_3_7}, one more term, announcements, slow disks. */
+    ANNOUNCED_DIVERGED_LOGS(start(Start.UNEQUAL_LOGS, Network.ORDERED, 3)
+            .terms(1)
+            .bytesPerRequest(1)
+            .slowDisk()
+            .announcements()),
     /** Figure 3.7 of the Raft dissertation (figure 8 of the paper): diverged logs, and two more terms. */
     FIGURE_3_7(start(Start.UNEQUAL_LOGS, Network.ORDERED, 3).terms(2).bytesPerRequest(1)),
 
@@ -135,6 +164,8 @@ public enum NamedBounds {
         private int bytesPerRequest = 1 << 20;
         private int preVotes;
         private boolean isDiskSlow;
+        private boolean announces;
+        private boolean reads;
         private boolean isQuick = true;
 
         Builder(Start start, Network network, int members) {
@@ -198,6 +229,16 @@ public enum NamedBounds {
             return this;
         }
 
+        Builder announcements() {
+            announces = true;
+            return this;
+        }
+
+        Builder reads() {
+            reads = true;
+            return this;
+        }
+
         Builder takesMinutes() {
             isQuick = false;
             return this;
@@ -221,6 +262,8 @@ public enum NamedBounds {
                     bytesPerRequest,
                     isDiskSlow,
                     preVotes > 0,
+                    announces,
+                    reads,
                     Integer.MAX_VALUE - 8);
         }
     }

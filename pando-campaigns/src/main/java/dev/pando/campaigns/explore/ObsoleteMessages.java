@@ -10,6 +10,7 @@ import dev.pando.core.message.Message;
 import dev.pando.core.message.Message.AppendRequest;
 import dev.pando.core.message.Message.AppendResponse;
 import dev.pando.core.message.Message.InstallRequest;
+import dev.pando.core.message.Message.Synced;
 import dev.pando.core.message.Message.VoteRequest;
 import dev.pando.core.message.Message.VoteResponse;
 import dev.pando.testkit.Violation;
@@ -40,11 +41,18 @@ final class ObsoleteMessages {
     }
 
     boolean isOver(ExploredMember receiver, ExploredMember sender, Message message) {
-        return isResponse(message)
-                ? isUnawaited(receiver, message)
-                : isSettled(receiver, message)
+        return isIgnored(receiver, message)
+                || (isSettled(receiver, message)
                         && sender.disk.hardState().term() == lastTerm
-                        && !isAsking(sender, lastTerm);
+                        && !isAsking(sender, lastTerm));
+    }
+
+    /** Returns whether the receiver will neither act on the message nor reply to it. */
+    private static boolean isIgnored(ExploredMember receiver, Message message) {
+        if (message instanceof Synced) {
+            return message.term() < receiver.disk.hardState().term();
+        }
+        return isResponse(message) && isUnawaited(receiver, message);
     }
 
     private static boolean isResponse(Message message) {
@@ -85,7 +93,7 @@ final class ObsoleteMessages {
 
     /** Verifies that the message changes nothing if it can be obsolete for this receiver. */
     void check(ExploredMember receiver, Message message) {
-        boolean mayBeOver = isResponse(message) ? isUnawaited(receiver, message) : isSettled(receiver, message);
+        boolean mayBeOver = isIgnored(receiver, message) || isSettled(receiver, message);
         if (!mayBeOver || receiver.core.term() > lastTerm) {
             return;
         }

@@ -34,7 +34,8 @@ final class StepFormatter {
             case FORMED, LED, UNEQUAL_LOGS -> "voters=" + all;
         };
         String cluster = "cluster " + members + " window=" + bounds.window() + " request-bytes="
-                + bounds.bytesPerRequest() + (bounds.preVote() ? "" : " no-pre-vote") + " restart-timers\n";
+                + bounds.bytesPerRequest() + (bounds.preVote() ? "" : " no-pre-vote")
+                + (bounds.announces() ? " announce" : "") + " restart-timers\n";
         if (bounds.start() == Start.UNEQUAL_LOGS) {
             return cluster + "disk A term=2 vote=A log=1,2,2\ndisk B term=3 vote=C\ndisk C term=3 vote=C log=1,3\n";
         }
@@ -67,6 +68,8 @@ final class StepFormatter {
             case CAMPAIGN -> "campaign " + member;
             case HEARTBEAT -> "tick " + member;
             case PROPOSE -> "propose " + member;
+            case READ -> "read " + member;
+            case LEASE_READ, FORWARDED_READ -> "confirmed-read " + member;
             case UNREACHABLE -> "unreachable " + member + " peer=" + name(argument);
             case FINISH_WRITES -> "fsync " + member + " writes=" + argument;
             case FINISH_LOAD -> "load " + member;
@@ -110,6 +113,8 @@ final class StepFormatter {
         } else if (message instanceof Message.AppendResponse m) {
             text = "reject" + term + " prev=" + m.index() + " hint=" + m.hintIndex() + "@" + m.hintTerm()
                     + field("round", m.round());
+        } else if (message instanceof Message.Synced m) {
+            text = "synced" + term + " index=" + m.index() + field("round", m.round());
         } else if (message instanceof Message.InstallRequest m) {
             text = "install" + term + " index=" + m.index() + " source=" + name(m.source());
         } else if (message instanceof Message.Removed m) {

@@ -11,6 +11,7 @@ final class Successors {
     private final Bounds bounds;
     private final LocalSteps locals;
     private final Messages messages;
+    private final Histories histories;
     private final Logs logs;
     private final long lastTerm;
 
@@ -30,10 +31,11 @@ final class Successors {
         void visit(int actor, int action, LocalStep step, int position, int used);
     }
 
-    Successors(Cluster cluster, LocalSteps locals, Messages messages) {
+    Successors(Cluster cluster, LocalSteps locals, Messages messages, Histories histories) {
         bounds = cluster.bounds;
         this.locals = locals;
         this.messages = messages;
+        this.histories = histories;
         logs = cluster.logs;
         lastTerm = cluster.lastTerm();
     }
@@ -93,6 +95,26 @@ final class Successors {
             within(world, actor, Kind.REMOVE, other, Budget.CHANGES, visitor);
         }
         jointChanges(world, actor, visitor);
+        if (bounds.reads()) {
+            reads(world, actor, member, visitor);
+        }
+    }
+
+    /** Any number of reads may begin until one has changed the leader's state. */
+    private void reads(World world, int actor, ExploredMember leader, Visitor visitor) {
+        SafetyHistory history = histories.get(world.history);
+        if (history.readFloor() != SafetyHistory.NO_READ) {
+            return;
+        }
+        visit(world, actor, Action.of(Kind.READ, 0), NO_MESSAGE, world.used, visitor);
+        if (!history.hasLeaderAfter(leader.core.term())) {
+            visit(world, actor, Action.of(Kind.LEASE_READ, 0), NO_MESSAGE, world.used, visitor);
+        }
+        for (int sender = 0; sender < world.members.length; sender++) {
+            int term = (int) locals.get(world.members[sender]).core.term();
+            int action = Action.of(Kind.FORWARDED_READ, Action.pair(term, sender));
+            visit(world, actor, action, NO_MESSAGE, world.used, visitor);
+        }
     }
 
     /**

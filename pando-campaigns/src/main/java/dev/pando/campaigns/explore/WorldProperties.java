@@ -2,10 +2,12 @@ package dev.pando.campaigns.explore;
 
 import static dev.pando.campaigns.explore.LocalProperties.require;
 
+import dev.pando.core.RaftCore;
 import dev.pando.core.StoredLog.ConfigurationAt;
 import dev.pando.core.message.Message;
 import dev.pando.core.message.Message.AppendResponse;
 import dev.pando.testkit.invariant.Majorities;
+import java.util.stream.Stream;
 
 /**
  * The safety properties that relate members to each other and to the {@link SafetyHistory} (figure 3.2 of the Raft
@@ -13,12 +15,14 @@ import dev.pando.testkit.invariant.Majorities;
  */
 final class WorldProperties {
     private final Logs logs;
+    private final boolean announces;
     private final LocalSteps locals;
     private final Messages messages;
     private final Histories histories;
 
-    WorldProperties(Logs logs, LocalSteps locals, Messages messages, Histories histories) {
-        this.logs = logs;
+    WorldProperties(Cluster cluster, LocalSteps locals, Messages messages, Histories histories) {
+        logs = cluster.logs;
+        announces = cluster.bounds.announces();
         this.locals = locals;
         this.messages = messages;
         this.histories = histories;
@@ -48,7 +52,24 @@ final class WorldProperties {
         if (step.has(LocalStep.ACKNOWLEDGED)) {
             acknowledged(world, after, step);
         }
+        if (step.has(LocalStep.READ_BEGAN | LocalStep.READ_ENDED)) {
+            history = read(history, before, after, step);
+        }
         return histories.number(history);
+    }
+
+    /** §6.4: a read index is committed, and covers every entry that any member had committed when the read began. */
+    private SafetyHistory read(SafetyHistory history, ExploredMember before, ExploredMember leader, LocalStep step) {
+        int committed = logs.length(history.committed());
+        if (!step.has(LocalStep.READ_ENDED)) {
+            return history.withReadFloor(committed);
+        }
+        boolean isImmediate = step.has(LocalStep.READ_BEGAN);
+        int floor = isImmediate ? committed : history.readFloor();
+        long index = step.readIndex();
+        require(index >= floor, "ReadIsCurrent", "A read gets index ", index, " instead of ", floor, ": ", leader);
+        require(index <= committed, "ReadIsCommitted", "A read gets the uncommitted index ", index, ": ", leader);
+        return leader.equals(before) ? history : history.withReadFloor(SafetyHistory.READ_DONE);
     }
 
     /**
@@ -98,8 +119,11 @@ final class WorldProperties {
         if (index <= known) {
             return history;
         }
-        require(before.isLeader || after.isLeader, "LeadersCommitFirst", "A follower commits first: ", after);
-        durableOnQuorum(world, actor, after);
+        if (before.isLeader || after.isLeader) {
+            durableOnQuorum(world, actor, after);
+        } else {
+            committedByFollower(world, history, actor, after);
+        }
         long term = before.isLeader ? before.core.term() : after.core.term();
         SafetyHistory next = history.withCommitted(logs.prefix(after.log, index), known, (int) index, term);
         for (int other = 0; other < world.members.length; other++) {
@@ -125,6 +149,26 @@ final class WorldProperties {
                 "CommittedIsDurableOnQuorum",
                 "The committed entries are not durable on a quorum: ",
                 member);
+    }
+
+    /**
+     * A follower commits first only after an announcement. The leader made that in one of its configurations, which
+     * the follower need not have received.
+     */
+    private void committedByFollower(World world, SafetyHistory history, int actor, ExploredMember follower) {
+        require(announces, "LeadersCommitFirst", "A follower commits first: ", follower);
+        long term = follower.core.term();
+        boolean isOwnTerm = logs.termAt(follower.log, (int) follower.core.commitIndex()) == term;
+        require(isOwnTerm, "CommitsItsOwnTerm", "A follower commits first in another term: ", follower);
+        RaftCore leader = locals.get(world.members[history.leader(term) - 1]).core;
+        boolean isDurable = Stream.of(
+                        leader.configuration(), leader.committedConfiguration(), follower.core.configuration())
+                .anyMatch(configuration -> isDurableOnQuorum(world, actor, follower, configuration));
+        require(
+                isDurable,
+                "CommittedIsDurableOnQuorum",
+                "The committed entries are not durable on a quorum: ",
+                follower);
     }
 
     private boolean isDurableOnQuorum(World world, int actor, ExploredMember member, ConfigurationAt configuration) {

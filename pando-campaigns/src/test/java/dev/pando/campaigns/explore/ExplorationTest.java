@@ -36,6 +36,11 @@ final class ExplorationTest {
             case ELECTIONS -> 1_300_000;
             case TWO_TO_THREE -> 1_500_000;
             case THREE_TO_ONE -> 2_200_000;
+            case ANNOUNCED_READS -> 1_700_000;
+            case ANNOUNCED_ELECTIONS -> 1_000_000;
+            case ANNOUNCED_SWAP -> 3_200_000;
+            case ANNOUNCED_SWAP_AND_ELECTION -> 80_000;
+            case ANNOUNCED_DIVERGED_LOGS -> 150_000;
             case FIGURE_3_7 -> 6_000_000;
             case REPLICATION, SLOW_FIGURE_3_7, CRASH_AND_LOSS, THREE_ENTRIES ->
                 throw new AssertionError(named + " takes minutes.");

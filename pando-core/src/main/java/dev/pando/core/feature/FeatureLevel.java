@@ -70,6 +70,12 @@ public final class FeatureLevel {
     public static final int TIGHTENED_INDEXES = 7;
 
     /**
+     * A leader announces its durable index, and a follower's read request states its term. Neither is stored, so the
+     * level of the connection decides, whatever the cluster's level is.
+     */
+    public static final int ONE_ROUND_TRIP = 7;
+
+    /**
      * Part of every message that rejects a member whose level is too low. The leader's rejection of a join has no
      * error code of its own in the released wire format, so the testkit recognizes all these rejections by this text.
      */

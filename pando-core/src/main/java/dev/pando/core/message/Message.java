@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * A Raft message between two members. Messages may be lost, delayed, duplicated and reordered. A receiver whose term is
  * lower than {@link #term()} first adopts it (§3.3), except for a pre-vote request, whose term is only proposed, and
- * for {@link Inquiry}, {@link Removed} and {@link Lacking}.
+ * for {@link Synced}, {@link Inquiry}, {@link Removed} and {@link Lacking}.
  */
 public sealed interface Message {
     MemberId from();
@@ -81,6 +81,15 @@ public sealed interface Message {
             long hintTerm,
             long round)
             implements Message {}
+
+    /**
+     * States how far the sender's log is durable. A leader announces this to a follower with which it is a quorum, and
+     * the follower then commits the entries of this term that it has synced too. A receiver in another term ignores
+     * the message.
+     *
+     * @param round from the leader, 0 or a new read round that the follower echoes with its own durable index
+     */
+    record Synced(MemberId from, MemberId to, long term, long index, long round) implements Message {}
 
     /**
      * InstallSnapshot (§5.1) without the data: the leader's log begins after {@code index} and the receiver's does not

@@ -36,6 +36,9 @@ final class Invariants {
     /** The number of joint configurations that a later leader completed. */
     int inherited;
 
+    /** The number of entries that a follower committed before any leader. */
+    int committedByFollowers;
+
     record Position(long index, long term) {}
 
     record Vote(MemberId voter, long term) {}
@@ -154,9 +157,23 @@ final class Invariants {
                     committed.get((int) entry.index() - 1));
         } else {
             check(entry.index() == committed.size() + 1, "A gap before %s", entry);
-            check(hasLed, "A non-leader commits first: %s", core);
+            if (!hasLed) {
+                checkCommittedByFollower(core, entry);
+            }
             committed.add(entry);
         }
+    }
+
+    /** A follower commits first only what is durable on itself and on the leader of the committing entry's term. */
+    private void checkCommittedByFollower(RaftCore core, LogEntry entry) {
+        committedByFollowers++;
+        MemberId leader = leaders.get(core.termAt(core.commitIndex()));
+        check(
+                disks.apply(core.self()).holds(entry.index(), entry.term())
+                        && disks.apply(leader).holds(entry.index(), entry.term()),
+                "A follower commits %s before it is on both disks: %s",
+                entry,
+                core);
     }
 
     private void checkLeader(RaftCore core, List<LogEntry> log) {

@@ -38,6 +38,7 @@ final class Net {
     private final Rates rates;
     private final List<NetMember> members = new ArrayList<>();
     private final List<Message> inFlight = new ArrayList<>();
+    private final List<ForwardedRead> forwardedReads = new ArrayList<>();
 
     /** The highest index committed on any member when each read was requested. */
     private final Map<Long, Long> reads = new TreeMap<>();
@@ -47,10 +48,13 @@ final class Net {
 
     private long nextRequestId = 1;
 
+    private record ForwardedRead(long requestId, MemberId sender, long term) {}
+
     /** Counts events, so that a run which exercises nothing does not pass. */
     static final class Counts {
         int proposed;
         int reads;
+        int forwardedReads;
         int changes;
         int joint;
 
@@ -242,10 +246,12 @@ final class Net {
             write(any());
         } else if (choice < 87) {
             propose(anyOrLeader());
+            await(anyOrLeader());
         } else if (choice < 92) {
             load(anyOrLeader());
         } else if (choice < 94) {
             read(anyOrLeader());
+            forwardRead();
         } else if (choice < 94 + random.nextInt(2)) {
             step(any(), new Event.Unreachable(any().id));
         } else {
@@ -328,6 +334,30 @@ final class Net {
     private void read(NetMember member) {
         reads.put(nextRequestId, (long) invariants.committed.size());
         step(member, new Event.Read(nextRequestId++));
+    }
+
+    private void await(NetMember leader) {
+        if (leader.isUp()) {
+            step(leader, new Event.Awaited(any().id, leader.core().lastIndex() + random.nextInt(20)));
+        }
+    }
+
+    /** Begins a read on any member, and delivers an earlier such request, however late and to any member. */
+    private void forwardRead() {
+        NetMember sender = any();
+        if (sender.isUp()) {
+            reads.put(nextRequestId, (long) invariants.committed.size());
+            forwardedReads.add(
+                    new ForwardedRead(nextRequestId++, sender.id, sender.core().term()));
+        }
+        while (!forwardedReads.isEmpty() && random.nextBoolean()) {
+            ForwardedRead read = forwardedReads.remove(random.nextInt(forwardedReads.size()));
+            NetMember receiver = anyOrLeader();
+            if (receiver.isUp() && receiver.core().isConfirmedBy(read.sender(), read.term())) {
+                counts.forwardedReads++;
+                step(receiver, new Event.ConfirmedRead(read.requestId()));
+            }
+        }
     }
 
     private void administer() {

@@ -23,6 +23,7 @@ class NetTest {
         Net.Counts total = new Net.Counts();
         int terms = 0;
         int inherited = 0;
+        int committedByFollowers = 0;
         long committed = 0;
         for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
             Net net = new Net(seed, 3 + (int) (seed % 3));
@@ -33,6 +34,7 @@ class NetTest {
                 throw new AssertionError("Seed " + seed + " (-Dpando.firstSeed=" + seed + " -Dpando.seeds=1)", e);
             }
             terms += net.invariants.terms();
+            committedByFollowers += net.invariants.committedByFollowers;
             inherited += net.invariants.inherited;
             committed += net.invariants.committed.size();
             add(total, net.counts);
@@ -67,6 +69,8 @@ class NetTest {
             assertThat(total.quorumRejections).isGreaterThan(seeds / 10);
             assertThat(total.loads).isGreaterThan(seeds);
             assertThat(total.reads).isGreaterThan(seeds);
+            assertThat(total.forwardedReads).isGreaterThan(seeds);
+            assertThat(committedByFollowers).isGreaterThan(seeds);
             assertThat(total.compactions).isGreaterThan(10 * seeds);
             assertThat(total.restarts).isGreaterThan(seeds / 2);
         }
@@ -75,6 +79,7 @@ class NetTest {
     private static void add(Net.Counts total, Net.Counts counts) {
         total.proposed += counts.proposed;
         total.reads += counts.reads;
+        total.forwardedReads += counts.forwardedReads;
         total.changes += counts.changes;
         total.joint += counts.joint;
         total.quorumRejections += counts.quorumRejections;

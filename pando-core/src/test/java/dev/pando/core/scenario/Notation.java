@@ -66,6 +66,8 @@ final class Notation {
         } else if (message instanceof Message.AppendResponse m) {
             text = "reject" + term + " prev=" + m.index() + position("hint", m.hintIndex(), m.hintTerm())
                     + field("round", m.round());
+        } else if (message instanceof Message.Synced m) {
+            text = "synced" + term + " index=" + m.index() + field("round", m.round());
         } else if (message instanceof Message.InstallRequest m) {
             text = "install" + term + " index=" + m.index() + " source=" + name(m.source());
         } else if (message instanceof Message.Removed m) {

@@ -37,6 +37,7 @@ final class ScriptedCluster {
 
     private final CoreOptions options;
     private final boolean restartsTimers;
+    private final boolean announces;
     private final LogEntry firstEntry;
     private final Map<MemberId, ScriptedMember> members = new TreeMap<>();
 
@@ -59,6 +60,7 @@ final class ScriptedCluster {
                 UNLIMITED,
                 preVote);
         restartsTimers = command.flag("restart-timers");
+        announces = command.flag("announce");
         List<Server> voters =
                 command.members("voters").stream().map(ScriptedCluster::server).toList();
         List<Server> replicas = command.members("replicas").stream()
@@ -106,6 +108,7 @@ final class ScriptedCluster {
                 member.crash(command.flag("keep-vote"), command.number("keep-entries", ScriptedMember.LOG_UNCHANGED));
             case "propose" -> core.step(new Event.Propose(REQUEST_ID, Proposal.data(new byte[] {1})));
             case "read" -> core.step(new Event.Read(REQUEST_ID, command.flag("lease")));
+            case "confirmed-read" -> core.step(new Event.ConfirmedRead(REQUEST_ID));
             case "transfer" -> core.step(new Event.Transfer(REQUEST_ID, Notation.id(command.text("to"))));
             case "reconfigure" -> core.step(new Event.Reconfigure(REQUEST_ID, reconfiguration(command)));
             case "bootstrap" -> core.step(new Event.Found(REQUEST_ID, Configuration.of(server(core.self()))));
@@ -119,6 +122,9 @@ final class ScriptedCluster {
     private List<String> step(ScriptedMember member, Runnable action) {
         Configuration before = member.configuration();
         action.run();
+        if (announces) {
+            members.keySet().forEach(id -> member.core.step(new Event.Awaited(id, Long.MAX_VALUE)));
+        }
         List<String> lines = new ArrayList<>(List.of(Notation.state(member.core)));
         if (!member.configuration().equals(before)) {
             lines.add("   " + Notation.configuration(member.configuration()));

@@ -1,5 +1,6 @@
 package dev.pando.runtime.append;
 
+import dev.pando.core.Event;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
@@ -44,7 +45,7 @@ public final class AppendRouter {
     private final ForwardedAppends inTransit;
     private final HeldRequests held;
 
-    /** On the leader: for each other member, where the log ended after that member's latest append. */
+    /** On the leader: for each other member that has sent an append, the last index that it may wait for. */
     private final Map<MemberId, Long> awaitedIndexes = new HashMap<>();
 
     /** @param syncNanos returns how long the disk has delayed the latest commit */
@@ -120,12 +121,20 @@ public final class AppendRouter {
 
     /** Handles an append that another member sent to this one as leader, for itself or for a client. */
     public void fromMember(Connection connection, MemberId sender, Packet.Append append) {
-        Runnable onAppended = () -> awaitedIndexes.put(sender, node.core().lastIndex());
+        Runnable onAppended = () -> markAwaited(sender);
         MemberId owner = append.forwarded() ? null : sender;
         inNextBatch(append, () -> {
             admission.propose(received(append, owner, rejection -> node.respond(connection, rejection), onAppended));
             onAppended.run();
         });
+    }
+
+    private void markAwaited(MemberId member) {
+        long index = node.core().lastIndex() + RECENT_ENTRIES;
+        awaitedIndexes.put(member, index);
+        if (peers.supportsOneRoundTrip(member)) {
+            node.step(new Event.Awaited(member, index));
+        }
     }
 
     private ReceivedAppend received(
@@ -146,7 +155,7 @@ public final class AppendRouter {
      */
     public boolean isAwaitedBy(MemberId member, long index) {
         Long last = awaitedIndexes.get(member);
-        return last != null && last + RECENT_ENTRIES >= index;
+        return last != null && last >= index;
     }
 
     private void routeForClient(Packet.Append append, Connection client) {

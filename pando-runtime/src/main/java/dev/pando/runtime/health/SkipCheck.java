@@ -90,7 +90,8 @@ public final class SkipCheck {
         Postponement postponement = Postponement.decode(request);
         long delayMs = postponement == null ? 0 : postponement.delayMs();
         Remedy remedy = postponement == null ? Remedy.SKIP : Remedy.POSTPONE_DEADLINE;
-        if (hasUnapplied() || health.progress().index() < Math.min(target, node.commitIndex())) {
+        if (hasUnapplied()
+                || health.progress().index() < Math.min(target, node.core().possiblyCommittedIndex())) {
             return UNDECIDED;
         }
         Targets targets = own.skipTargets();

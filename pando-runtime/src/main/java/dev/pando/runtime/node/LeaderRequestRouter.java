@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Routes the requests that only the leader can serve: read index, join, configuration change, leadership transfer and
@@ -58,7 +59,7 @@ public final class LeaderRequestRouter implements LeaderRequests {
     public void handle(Packet request, Consumer<Packet> reply) {
         if (request instanceof Packet.ReadIndex read) {
             if (read.forwarded()) {
-                requestReadIndex(read, reply);
+                requestReadIndex(null, read, reply);
             } else {
                 ReadIndexBatcher batcher = read.leaseSuffices() ? byLease : byQuorum;
                 batcher.add(response -> reply.accept(withId(response, read.requestId())));
@@ -176,27 +177,34 @@ public final class LeaderRequestRouter implements LeaderRequests {
 
     private ReadIndexBatcher newReadBatcher(boolean leaseSuffices) {
         return new ReadIndexBatcher(
-                response ->
-                        requestReadIndex(new Packet.ReadIndex(node.nextRequestId(), leaseSuffices, false), response),
+                response -> requestReadIndex(
+                        null, new Packet.ReadIndex(node.nextRequestId(), leaseSuffices, false), response),
                 node.config().electionTicks() / 2);
     }
 
-    private void requestReadIndex(Packet.ReadIndex read, Consumer<Packet> reply) {
+    /** @param sender the member that has forwarded the request, or null if no member has */
+    void requestReadIndex(@Nullable MemberId sender, Packet.ReadIndex read, Consumer<Packet> reply) {
         if (node.isLeader() && components.validator.skipCheck().hasUncommitted()) {
             node.loop()
                     .schedule(
                             node.config().tickNanos(),
-                            () -> node.executeUnlessStopped(() -> requestReadIndex(read, reply)));
+                            () -> node.executeUnlessStopped(() -> requestReadIndex(sender, read, reply)));
         } else if (node.isLeader()) {
-            reads.read(read, reply);
+            reads.read(sender, read, reply);
         } else {
             forward(
                     read.forwarded(),
                     read.requestId(),
                     reply,
-                    id -> new Packet.ReadIndex(id, read.leaseSuffices(), true),
+                    id -> new Packet.ReadIndex(id, read.leaseSuffices(), true, termForLeader()),
                     2);
         }
+    }
+
+    /** Returns this member's term, or 0 if the leader would not understand a read request that states it. */
+    private long termForLeader() {
+        MemberId leader = node.core().leader();
+        return leader != null && components.peers.supportsOneRoundTrip(leader) ? node.term() : 0;
     }
 
     void onResponse(Packet response) {

@@ -192,6 +192,8 @@ final class PacketRouter {
             return;
         } else if (packet instanceof Packet.Append append) {
             components.appends.fromMember(connection, sender, append);
+        } else if (packet instanceof Packet.ReadIndex read && read.forwarded()) {
+            components.requests.requestReadIndex(sender, read, response -> node.respond(connection, response));
         } else if (packet instanceof Packet.OpenSession open) {
             components.appends.openForMember(connection, sender, open);
         } else if (packet instanceof Packet.Registered registered) {

@@ -2,6 +2,7 @@ package dev.pando.runtime.peer;
 
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message.AppendRequest;
+import dev.pando.core.message.Message.Synced;
 import dev.pando.internal.loop.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +41,11 @@ final class CommitIndexCoalescer {
         private long term;
         private long round;
         private long lastIndex;
+        private long commitIndex;
+
+        /** The last index that was announced as durable, up to which the follower commits by itself. */
+        private long announcedIndex;
+
         private @Nullable AppendRequest delayed;
         private long dueNanos;
     }
@@ -50,26 +56,37 @@ final class CommitIndexCoalescer {
         this.send = send;
     }
 
+    /** Notes an announcement, after which the follower's clients do not depend on the commit index for those entries. */
+    void announced(Synced announcement) {
+        Follower follower = followers.get(announcement.to());
+        if (follower != null) {
+            follower.announcedIndex = announcement.index();
+        }
+    }
+
     /**
-     * Returns true if the request is delayed. It is then sent later, unless a newer request supersedes it.
+     * Sends the request now, or later unless a newer request supersedes it.
      *
      * @param isAwaited whether a client may be waiting for this commit index
      */
-    boolean delay(AppendRequest request, boolean isAwaited) {
+    void sendOrDelay(AppendRequest request, boolean isAwaited) {
         Follower follower = followers.computeIfAbsent(request.to(), id -> new Follower());
         boolean isCommitUpdateOnly = request.entries().isEmpty()
                 && request.term() == follower.term
                 && request.round() == follower.round
                 && request.previousIndex() == follower.lastIndex;
-        if (isCommitUpdateOnly && !isAwaited) {
+        boolean isAnnounced =
+                request.commitIndex() > follower.commitIndex && request.commitIndex() <= follower.announcedIndex;
+        follower.commitIndex = request.commitIndex();
+        if (isCommitUpdateOnly && (isAnnounced || !isAwaited)) {
             enqueue(follower, request);
-            return true;
+            return;
         }
         follower.term = request.term();
         follower.round = request.round();
         follower.lastIndex = request.lastIndex();
         drop(follower); // the new request supersedes the delayed one
-        return false;
+        send.accept(request);
     }
 
     private void enqueue(Follower follower, AppendRequest request) {

@@ -1,5 +1,6 @@
 package dev.pando.runtime.peer;
 
+import dev.pando.core.feature.FeatureLevel;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.membership.Server;
 import dev.pando.core.message.Message;
@@ -124,9 +125,23 @@ public final class PeerConnections implements PeerLinks {
 
     /** @param isCommitAwaited whether a client on another member may be waiting for the new commit index */
     public void send(Message message, boolean isCommitAwaited) {
-        if (!(message instanceof Message.AppendRequest request && commitUpdates.delay(request, isCommitAwaited))) {
-            sendNow(message);
+        switch (message) {
+            case Message.AppendRequest request -> commitUpdates.sendOrDelay(request, isCommitAwaited);
+            case Message.Synced synced -> sendSynced(synced);
+            default -> sendNow(message);
         }
+    }
+
+    private void sendSynced(Message.Synced synced) {
+        if (supportsOneRoundTrip(synced.to())) {
+            commitUpdates.announced(synced);
+            sendNow(synced);
+        }
+    }
+
+    /** Returns whether a member is connected, and understands {@link FeatureLevel#ONE_ROUND_TRIP}'s messages. */
+    public boolean supportsOneRoundTrip(MemberId member) {
+        return level(member) >= FeatureLevel.ONE_ROUND_TRIP;
     }
 
     /** Sends any delayed commit-index updates now. */

@@ -90,7 +90,8 @@ public final class SkipHandler {
             boolean isForced,
             Supplier<CompletableFuture<String>> start,
             Consumer<Packet> reply) {
-        boolean isBehind = runner != null && runner.appliedIndex() < Math.min(index, node.commitIndex());
+        boolean isBehind = runner != null
+                && runner.appliedIndex() < Math.min(index, node.core().possiblyCommittedIndex());
         String obstacle = obstacle(remedy, index, isForced);
         if (runner != null && runner.skipTargets().isDone(remedy, index, delayMs)) {
             reply.accept(new Packet.Done(requestId));

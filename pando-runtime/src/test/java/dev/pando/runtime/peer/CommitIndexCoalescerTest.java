@@ -6,6 +6,7 @@ import dev.pando.core.entry.LogEntry;
 import dev.pando.core.entry.Proposal;
 import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message.AppendRequest;
+import dev.pando.core.message.Message.Synced;
 import dev.pando.internal.loop.EventLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,16 +95,38 @@ final class CommitIndexCoalescerTest {
         return request(to, 3, previous, 0, commit, 7);
     }
 
+    /** Returns whether the coalescer keeps the request. A request that it sends at once is not recorded. */
+    private boolean isDelayed(AppendRequest request, boolean isAwaited) {
+        int before = sent.size();
+        coalescer.sendOrDelay(request, isAwaited);
+        boolean isKept = sent.size() == before;
+        if (!isKept) {
+            assertThat(sent.removeLast()).isEqualTo(request);
+        }
+        return isKept;
+    }
+
+    @Test
+    void awaitedUpdateIsDelayedIfTheFollowerCanCommitByItself() {
+        assertThat(isDelayed(request(FOLLOWER, 3, 20, 2, 20, 7), false)).isFalse();
+        coalescer.announced(new Synced(LEADER, FOLLOWER, 3, 21, 0));
+        assertThat(isDelayed(commitUpdate(FOLLOWER, 22, 21), true)).isTrue();
+        assertThat(isDelayed(commitUpdate(FOLLOWER, 22, 21), true))
+                .as("a heartbeat")
+                .isFalse();
+        assertThat(isDelayed(commitUpdate(FOLLOWER, 22, 22), true)).isFalse();
+    }
+
     @BeforeEach
     void sendEntries() {
-        assertThat(coalescer.delay(request(FOLLOWER, 3, 10, 2, 10, 7), false)).isFalse();
-        assertThat(coalescer.delay(request(OTHER, 3, 10, 2, 10, 7), false)).isFalse();
+        assertThat(isDelayed(request(FOLLOWER, 3, 10, 2, 10, 7), false)).isFalse();
+        assertThat(isDelayed(request(OTHER, 3, 10, 2, 10, 7), false)).isFalse();
     }
 
     @Test
     void updateIsDelayedForTwoMilliseconds() {
         AppendRequest first = commitUpdate(FOLLOWER, 12, 12);
-        assertThat(coalescer.delay(first, false)).isTrue();
+        assertThat(isDelayed(first, false)).isTrue();
         loop.pass(1_999);
         assertThat(sent).isEmpty();
         loop.pass(1);
@@ -116,7 +139,7 @@ final class CommitIndexCoalescerTest {
     void aBusyHostDelaysAnUpdateByUpToATenthOfTheElectionTimeout() {
         loop.batchingDelayNanos = 100_000_000;
         AppendRequest update = commitUpdate(FOLLOWER, 12, 12);
-        assertThat(coalescer.delay(update, false)).isTrue();
+        assertThat(isDelayed(update, false)).isTrue();
         loop.pass(29_999);
         assertThat(sent).isEmpty();
         loop.pass(1);
@@ -125,18 +148,18 @@ final class CommitIndexCoalescerTest {
 
     @Test
     void requestWithEntriesReplacesADelayedUpdate() {
-        assertThat(coalescer.delay(commitUpdate(FOLLOWER, 12, 12), false)).isTrue();
-        assertThat(coalescer.delay(request(FOLLOWER, 3, 12, 1, 12, 7), false)).isFalse();
+        assertThat(isDelayed(commitUpdate(FOLLOWER, 12, 12), false)).isTrue();
+        assertThat(isDelayed(request(FOLLOWER, 3, 12, 1, 12, 7), false)).isFalse();
         loop.pass(10_000);
         assertThat(sent).isEmpty();
     }
 
     @Test
     void latestUpdateIsSentAtTheFirstUpdatesDeadline() {
-        assertThat(coalescer.delay(commitUpdate(FOLLOWER, 12, 11), false)).isTrue();
+        assertThat(isDelayed(commitUpdate(FOLLOWER, 12, 11), false)).isTrue();
         loop.pass(1_500);
         AppendRequest latest = commitUpdate(FOLLOWER, 12, 12);
-        assertThat(coalescer.delay(latest, false)).isTrue();
+        assertThat(isDelayed(latest, false)).isTrue();
         loop.pass(500);
         assertThat(sent).containsExactly(latest);
     }
@@ -145,9 +168,9 @@ final class CommitIndexCoalescerTest {
     void eachFollowersUpdateHasItsOwnDeadline() {
         AppendRequest first = commitUpdate(FOLLOWER, 12, 12);
         AppendRequest second = commitUpdate(OTHER, 12, 12);
-        assertThat(coalescer.delay(first, false)).isTrue();
+        assertThat(isDelayed(first, false)).isTrue();
         loop.pass(1_000);
-        assertThat(coalescer.delay(second, false)).isTrue();
+        assertThat(isDelayed(second, false)).isTrue();
         loop.pass(1_000);
         assertThat(sent).containsExactly(first);
         loop.pass(999);
@@ -158,27 +181,26 @@ final class CommitIndexCoalescerTest {
 
     @Test
     void awaitedUpdateIsNotDelayed() {
-        assertThat(coalescer.delay(commitUpdate(FOLLOWER, 12, 11), false)).isTrue();
-        assertThat(coalescer.delay(commitUpdate(FOLLOWER, 12, 12), true)).isFalse();
+        assertThat(isDelayed(commitUpdate(FOLLOWER, 12, 11), false)).isTrue();
+        assertThat(isDelayed(commitUpdate(FOLLOWER, 12, 12), true)).isFalse();
         loop.pass(10_000);
         assertThat(sent).isEmpty(); // the second update replaced the first
     }
 
     @Test
     void readRoundsProbesAndFirstRequestsAreNotDelayed() {
-        assertThat(coalescer.delay(request(FOLLOWER, 3, 12, 0, 12, 8), false)).isFalse(); // a round of reads
-        assertThat(coalescer.delay(request(FOLLOWER, 3, 5, 0, 5, 8), false)).isFalse(); // a probe
-        assertThat(coalescer.delay(request(FOLLOWER, 4, 5, 0, 5, 8), false)).isFalse(); // first of a new term
-        assertThat(coalescer.delay(request(new MemberId(0, 4), 4, 0, 0, 0, 0), false))
-                .isFalse(); // first to a new follower
+        assertThat(isDelayed(request(FOLLOWER, 3, 12, 0, 12, 8), false)).isFalse(); // a round of reads
+        assertThat(isDelayed(request(FOLLOWER, 3, 5, 0, 5, 8), false)).isFalse(); // a probe
+        assertThat(isDelayed(request(FOLLOWER, 4, 5, 0, 5, 8), false)).isFalse(); // first of a new term
+        assertThat(isDelayed(request(new MemberId(0, 4), 4, 0, 0, 0, 0), false)).isFalse(); // first to a new follower
     }
 
     @Test
     void releaseSendsEachDelayedUpdateOnce() {
         AppendRequest first = commitUpdate(FOLLOWER, 12, 12);
         AppendRequest second = commitUpdate(OTHER, 12, 12);
-        assertThat(coalescer.delay(first, false)).isTrue();
-        assertThat(coalescer.delay(second, false)).isTrue();
+        assertThat(isDelayed(first, false)).isTrue();
+        assertThat(isDelayed(second, false)).isTrue();
         coalescer.release();
         assertThat(sent).containsExactly(first, second);
         coalescer.release();
@@ -188,7 +210,7 @@ final class CommitIndexCoalescerTest {
 
     @Test
     void clearDiscardsDelayedUpdates() {
-        assertThat(coalescer.delay(commitUpdate(FOLLOWER, 12, 12), false)).isTrue();
+        assertThat(isDelayed(commitUpdate(FOLLOWER, 12, 12), false)).isTrue();
         coalescer.clear();
         coalescer.release();
         loop.pass(10_000);

@@ -4,13 +4,17 @@ import dev.pando.core.Ready;
 import dev.pando.core.configuration.Configuration;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;
+import dev.pando.core.message.Message;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that an entry is durable on a quorum by the time a leader commits it (§3.6.2, §3.8). */
+/** Checks that an entry is durable on a quorum by the time any member commits it (§3.6.2, §3.8). */
 final class CommittedIsDurable extends Invariant {
     private final ClusterHistory history;
+    private final Map<Long, MemberId> leaders = new TreeMap<>();
 
     CommittedIsDurable(ClusterHistory history) {
         this.history = history;
@@ -36,6 +40,30 @@ final class CommittedIsDurable extends Invariant {
                 member,
                 entry,
                 now);
+    }
+
+    /**
+     * Checks a follower that commits an announced entry before any leader. Its leader made the announcement in a
+     * configuration that the follower need not have received, so only the two disks are checked.
+     */
+    @Override
+    public void onCommit(MemberHistory member, LogEntry entry) {
+        MemberId leader = leaders.get(
+                member.log().get((int) member.core().commitIndex() - 1).term());
+        if (!member.hasLed() && leader != null) {
+            check(
+                    isOn(member.core().self(), entry) && isOn(leader, entry),
+                    "%s commits %s before it is durable both there and on the leader",
+                    member,
+                    entry);
+        }
+    }
+
+    @Override
+    public void beforeSend(MemberHistory member, Message message) {
+        if (message instanceof Message.AppendRequest) {
+            leaders.put(message.term(), message.from());
+        }
     }
 
     private boolean isOnQuorum(@Nullable LogEntry configuration, LogEntry entry) {

@@ -75,11 +75,15 @@ final class LogSituations implements Observer {
     @Override
     public void onCommit(MemberHistory member, LogEntry entry) {
         reached.reachedIf(entry.term() < member.core().term(), Situation.EARLIER_TERM_COMMITTED);
+        reached.reachedIf(!member.hasLed(), Situation.FOLLOWER_COMMITTED_FIRST);
         reached.reachedIf(leases.next(entry), Situation.CLIENT_SESSION_EXPIRED);
     }
 
     @Override
     public void beforeSend(MemberHistory member, Message message) {
+        if (message instanceof Message.Synced synced) {
+            reached.reachedIf(synced.round() != 0, Situation.READ_AWAITED_ANNOUNCED_ENTRY);
+        }
         if (message instanceof Message.AppendResponse response && !response.success()) {
             reached.reachedIf(response.term() == member.core().term(), Situation.LOGS_DID_NOT_MATCH);
         }

@@ -41,6 +41,10 @@ public enum Situation {
     LOGS_DID_NOT_MATCH,
     /** A follower was so far behind that entries were read from disk for it. */
     ENTRIES_READ_FOR_FOLLOWER,
+    /** A follower committed an announced entry before its leader did. */
+    FOLLOWER_COMMITTED_FIRST,
+    /** A leader asked a follower how far it had synced, because a read waited for an announced entry. */
+    READ_AWAITED_ANNOUNCED_ENTRY,
     /** A follower rejected a leader of an earlier term. */
     STALE_LEADER_REFUSED,
     /** A learner was added by one leader and promoted by another. */

@@ -136,6 +136,9 @@ final class AppendFrames {
     private static void write(Packet.ReadIndex read, Output out) throws IOException {
         out.u64(read.requestId());
         out.u8((read.forwarded() ? FORWARDED : 0) | (read.leaseSuffices() ? LEASE_SUFFICES : 0));
+        if (read.term() != 0) {
+            out.u64(read.term());
+        }
     }
 
     private static Packet.ReadIndex readIndex(Input in) throws WireFormatException {
@@ -144,7 +147,12 @@ final class AppendFrames {
         if ((flags & ~(FORWARDED | LEASE_SUFFICES)) != 0) {
             throw new WireFormatException("A read index request has the unknown flags " + flags + ".");
         }
-        return new Packet.ReadIndex(requestId, (flags & LEASE_SUFFICES) != 0, (flags & FORWARDED) != 0);
+        boolean hasTerm = in.remaining() > 0;
+        long term = hasTerm ? in.u63() : 0;
+        if (hasTerm && term == 0) {
+            throw new WireFormatException("A read index request states the term 0.");
+        }
+        return new Packet.ReadIndex(requestId, (flags & LEASE_SUFFICES) != 0, (flags & FORWARDED) != 0, term);
     }
 
     private static void write(Packet.CommandResults results, Output out) throws IOException {

@@ -18,7 +18,8 @@ final class RaftFrames {
             new FrameType<>(21, Message.Removed.class, RaftFrames::write, RaftFrames::removed),
             new FrameType<>(22, Message.Inquiry.class, RaftFrames::writeHeader, RaftFrames::inquiry),
             new FrameType<>(23, Message.Lacking.class, RaftFrames::write, RaftFrames::lacking),
-            new FrameType<>(24, Message.InstallRequest.class, RaftFrames::write, RaftFrames::installRequest));
+            new FrameType<>(24, Message.InstallRequest.class, RaftFrames::write, RaftFrames::installRequest),
+            new FrameType<>(25, Message.Synced.class, RaftFrames::write, RaftFrames::synced));
 
     private RaftFrames() {}
 
@@ -105,6 +106,16 @@ final class RaftFrames {
     private static Message.AppendResponse appendResponse(Input in) throws WireFormatException {
         return new Message.AppendResponse(
                 in.member(), in.member(), in.u63(), in.flag(), in.u63(), in.u63(), in.u63(), in.u63());
+    }
+
+    private static void write(Message.Synced synced, Output out) throws IOException {
+        writeHeader(synced, out);
+        out.u64(synced.index());
+        out.u64(synced.round());
+    }
+
+    private static Message.Synced synced(Input in) throws WireFormatException {
+        return new Message.Synced(in.member(), in.member(), in.u63(), in.u63(), in.u63());
     }
 
     private static Message.TimeoutNow timeoutNow(Input in) throws WireFormatException {

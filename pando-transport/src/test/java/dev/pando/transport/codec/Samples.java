@@ -206,6 +206,7 @@ public final class Samples {
         samples.put("TimeoutNow", new Packet.Raft(new Message.TimeoutNow(A, B, 7)));
         samples.put("Inquiry", new Packet.Raft(new Message.Inquiry(A, B, 7)));
         samples.put("Lacking", new Packet.Raft(new Message.Lacking(A, B, 7, 8)));
+        samples.put("Synced", new Packet.Raft(new Message.Synced(A, B, 7, 8, 9)));
         samples.put("InstallRequest", new Packet.Raft(new Message.InstallRequest(A, B, 7, 8, A)));
         samples.put("RemovedServer", new Packet.Raft(new Message.Removed(A, B, 7, 14)));
         samples.put("Append-commands", new Packet.Append(SESSION, 8, 9, true, 258, List.of(utf8("one"))));
@@ -234,6 +235,7 @@ public final class Samples {
         samples.put("QueryReply", new Packet.QueryReply(21, utf8("value")));
         samples.put("ReadIndex", new Packet.ReadIndex(21, false, true));
         samples.put("ReadIndex-lease", new Packet.ReadIndex(21, true, false));
+        samples.put("ReadIndex-term", new Packet.ReadIndex(21, false, true, 7));
         samples.put("ReadIndexReply", new Packet.ReadIndexReply(21, 13));
         samples.put("Join", new Packet.Join(21, new Server(A, "host:10240"), false, null, 1, false));
         samples.put("Joining", new Packet.Joining(21, CLUSTER, 14));
