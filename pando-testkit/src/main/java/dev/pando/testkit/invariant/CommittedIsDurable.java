@@ -7,14 +7,19 @@ import dev.pando.core.membership.MemberId;
 import dev.pando.core.message.Message;
 import dev.pando.testkit.history.ClusterHistory;
 import dev.pando.testkit.history.MemberHistory;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that an entry is durable on a quorum by the time any member commits it (§3.6.2, §3.8). */
 final class CommittedIsDurable extends Invariant {
     private final ClusterHistory history;
-    private final Map<Long, MemberId> leaders = new TreeMap<>();
+
+    /** The latest durable index that each member was sent in each term. Only looked up, never iterated. */
+    private final Map<Receiver, Message.Synced> announcements = new HashMap<>();
+
+    private record Receiver(MemberId member, long term) {}
 
     CommittedIsDurable(ClusterHistory history) {
         this.history = history;
@@ -48,21 +53,29 @@ final class CommittedIsDurable extends Invariant {
      */
     @Override
     public void onCommit(MemberHistory member, LogEntry entry) {
-        MemberId leader = leaders.get(
-                member.log().get((int) member.core().commitIndex() - 1).term());
-        if (!member.hasLed() && leader != null) {
-            check(
-                    isOn(member.core().self(), entry) && isOn(leader, entry),
-                    "%s commits %s before it is durable both there and on the leader",
-                    member,
-                    entry);
+        if (member.hasLed()) {
+            return;
         }
+        long term = member.log().get((int) member.core().commitIndex() - 1).term();
+        Message.Synced announcement =
+                announcements.get(new Receiver(member.core().self(), term));
+        check(
+                announcement != null && announcement.index() >= entry.index(),
+                "%s is the first to commit %s, but neither leads nor was told that it is durable",
+                member,
+                entry);
+        check(
+                isOn(member.core().self(), entry)
+                        && isOn(Objects.requireNonNull(announcement).from(), entry),
+                "%s commits %s before it is durable both there and on the leader",
+                member,
+                entry);
     }
 
     @Override
     public void beforeSend(MemberHistory member, Message message) {
-        if (message instanceof Message.AppendRequest) {
-            leaders.put(message.term(), message.from());
+        if (message instanceof Message.Synced synced) {
+            announcements.put(new Receiver(synced.to(), synced.term()), synced);
         }
     }
 

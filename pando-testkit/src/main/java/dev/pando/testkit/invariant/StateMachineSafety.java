@@ -39,11 +39,6 @@ final class StateMachineSafety extends Invariant {
     }
 
     @Override
-    public void onCommit(MemberHistory member, LogEntry entry) {
-        check(member.hasLed(), "%s is the first to commit %s, but does not lead", member, entry);
-    }
-
-    @Override
     public void beforeApply(MemberHistory member, List<LogEntry> entries) {
         entries.forEach(entry -> {
             check(entry.index() <= history.committed().size(), "%s applies %s, which is not committed", member, entry);
