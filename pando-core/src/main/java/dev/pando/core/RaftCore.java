@@ -480,6 +480,14 @@ public final class RaftCore {
     }
 
     /**
+     * Returns whether the commit index is a read index by itself, because this leader is the only voter. No other
+     * member can then commit or lead until it has received a message from a later {@link Ready}.
+     */
+    public boolean isSelfConfirming() {
+        return hasCommittedInTerm() && state.isOnlyVoter() && configuration().index() <= commitIndex();
+    }
+
+    /**
      * Returns whether a member's request for a read index confirms this member's leadership by itself. That holds if the
      * two are a quorum, and the sender was still in this term after its reads began. No later leader can have been
      * elected by then, because it would have needed the vote of one of them (§6.4).

@@ -42,6 +42,7 @@ import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.MemberLoops;
 import dev.pando.runtime.node.NodeComponents;
 import dev.pando.runtime.node.RaftNode;
+import dev.pando.runtime.read.SoleVoterReads;
 import dev.pando.runtime.statemachine.StateMachineRunner;
 import dev.pando.status.StatusPackets;
 import dev.pando.transport.Packet;
@@ -205,6 +206,10 @@ public final class LocalMember implements Member, AccessControlled, AppliedBarri
     @Override
     public CompletableFuture<Boolean> awaitApplied(boolean leaseSuffices) {
         StateMachineRunner runner = Objects.requireNonNull(components.machines);
+        long knownIndex = components.soleVoterReads.index();
+        if (knownIndex != SoleVoterReads.NONE && runner.isHealthyAt(knownIndex)) {
+            return CompletableFuture.completedFuture(true);
+        }
         CompletableFuture<Boolean> applied = sync.internalBarrier(leaseSuffices).thenCompose(runner::awaitHealthy);
         sync.finishBeforeStop(applied);
         return applied;

@@ -45,6 +45,7 @@ import dev.pando.runtime.peer.PeerConnections;
 import dev.pando.runtime.peer.PeerDialer;
 import dev.pando.runtime.peer.ProtocolLevelManager;
 import dev.pando.runtime.quiescence.Quiescence;
+import dev.pando.runtime.read.SoleVoterReads;
 import dev.pando.runtime.recovery.ConflictAlarm;
 import dev.pando.runtime.recovery.RecoveryGuard;
 import dev.pando.runtime.repair.AlarmRequests;
@@ -87,6 +88,7 @@ public final class NodeComponents {
     /** A learner is removed after it makes no progress for this many join timeouts. */
     private static final long LEARNERS_JOIN_TIMEOUTS = 10;
 
+    public final SoleVoterReads soleVoterReads = new SoleVoterReads();
     public final SessionTable sessions = new SessionTable();
     public final MachineRegistry registry;
     public final NodeMonitor monitor;

@@ -241,6 +241,7 @@ public final class RaftNode implements NodeContext {
     }
 
     private void processReady(Ready ready) {
+        updateSoleVoterReads();
         for (Message message : ready.messages()) {
             send(message, message instanceof Message.AppendRequest && isAwaitedBy(message.to(), ready.committed()));
         }
@@ -265,6 +266,11 @@ public final class RaftNode implements NodeContext {
         components.statusPublisher.progressed();
         components.configChanges.proceed();
         components.stateChanges.notifyChanges();
+    }
+
+    private void updateSoleVoterReads() {
+        components.soleVoterReads.update(
+                core, stopped || components.validator.skipCheck().hasUncommitted());
     }
 
     void send(Message message) {
@@ -411,6 +417,7 @@ public final class RaftNode implements NodeContext {
         }
         stopped = true;
         stopCause = cause;
+        updateSoleVoterReads();
         observer.onStop();
         if (quiescence != null) {
             quiescence.stop();

@@ -195,12 +195,17 @@ public final class StateMachineRunner implements CommandResultSource, MachineHea
 
     /** Returns whether all state machines have applied an index, once they have had their turn. Called by any thread. */
     public CompletableFuture<Boolean> awaitHealthy(long index) {
-        if (healthyIndex >= index) {
+        if (isHealthyAt(index)) {
             return CompletableFuture.completedFuture(true);
         }
         CompletableFuture<Boolean> isHealthy = new CompletableFuture<>();
-        reader.afterQueuedReads(index, () -> isHealthy.complete(healthyIndex >= index));
+        reader.afterQueuedReads(index, () -> isHealthy.complete(isHealthyAt(index)));
         return isHealthy;
+    }
+
+    /** Returns whether all state machines have applied an index, and none is halted. Called by any thread. */
+    public boolean isHealthyAt(long index) {
+        return healthyIndex >= index;
     }
 
     /** Drops the entries that are cached for the state machines. Called by any thread. */
