@@ -6,10 +6,7 @@ import dev.pando.sqlite.internal.connection.DiskSpace;
 import dev.pando.sqlite.internal.jdbc.Overflow;
 import dev.pando.sqlite.internal.jdbc.Rows;
 import dev.pando.storage.DiskFullException;
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -29,8 +26,6 @@ import org.slf4j.LoggerFactory;
 final class ResultFile implements Overflow.Source {
     private static final Logger log = LoggerFactory.getLogger(ResultFile.class);
 
-    private static final int BUFFER_BYTES = 64 << 10;
-
     /** Hashes the rows as {@link #fill} does, and keeps none. */
     static final Overflow.Spill DIGEST_ONLY = result -> {
         try {
@@ -45,6 +40,9 @@ final class ResultFile implements Overflow.Source {
 
     /** Null unless the file exists. */
     private @Nullable DataInputStream in;
+
+    /** Reads from {@link #in}, and is null when that is. */
+    private RowCodec.@Nullable Reader rows;
 
     /** Why the rows are gone, once they are. */
     private String endReason = "it is closed";
@@ -68,8 +66,8 @@ final class ResultFile implements Overflow.Source {
         OutputStream out = null;
         try {
             out = Files.newOutputStream(file);
-            in = new DataInputStream(
-                    new BufferedInputStream(Files.newInputStream(file, DELETE_ON_CLOSE), BUFFER_BYTES));
+            in = new DataInputStream(Files.newInputStream(file, DELETE_ON_CLOSE));
+            rows = new RowCodec.Reader(in);
             return out;
         } catch (IOException e) {
             if (out != null) {
@@ -83,11 +81,11 @@ final class ResultFile implements Overflow.Source {
     private static Overflow copy(ResultSet result, OutputStream target, Overflow.Source source)
             throws IOException, SQLException {
         Digest digest = new Digest();
-        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(digest.adding(target), BUFFER_BYTES));
+        RowCodec.Writer out = new RowCodec.Writer(digest.adding(target));
         long count = 0;
         boolean hasRow = true;
         while (hasRow) {
-            RowCodec.write(Rows.currentRowOf(result), out);
+            out.write(Rows.currentRowOf(result));
             count++;
             hasRow = result.next();
         }
@@ -98,11 +96,11 @@ final class ResultFile implements Overflow.Source {
     @Override
     public List<@Nullable Object> next() throws SQLException {
         limits.requireNotStopped();
-        if (in == null) {
+        if (rows == null) {
             throw Errors.endedResult(endReason);
         }
         try {
-            return RowCodec.read(in);
+            return rows.read();
         } catch (IOException e) {
             end("its temporary file could not be read");
             throw Errors.ofResultFile(directory, e);
@@ -123,6 +121,7 @@ final class ResultFile implements Overflow.Source {
     public void close() {
         DataInputStream open = in;
         in = null;
+        rows = null;
         if (open == null) {
             return;
         }

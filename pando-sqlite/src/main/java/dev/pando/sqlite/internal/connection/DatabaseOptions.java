@@ -5,6 +5,7 @@ import dev.pando.sqlite.internal.changes.Setting;
 import java.util.Map;
 import java.util.Properties;
 import org.sqlite.SQLiteConfig;
+import org.sqlite.SQLiteOpenMode;
 
 /**
  * How an application has configured its database. Immutable.
@@ -49,6 +50,8 @@ public record DatabaseOptions(
         Properties properties = new Properties();
         properties.putAll(dates.properties());
         properties.putAll(others);
-        return new SQLiteConfig(properties);
+        SQLiteConfig config = new SQLiteConfig(properties);
+        config.setOpenMode(SQLiteOpenMode.NOMUTEX); // sqlite-jdbc already synchronizes each call on its connection
+        return config;
     }
 }

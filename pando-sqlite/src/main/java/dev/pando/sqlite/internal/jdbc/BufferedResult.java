@@ -6,22 +6,29 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Presents buffered {@link Rows} as a result set of sqlite-jdbc (the driver). The current row is bound to the
  * <i>echo</i>, a {@code SELECT ?, ?, ...}, so that the driver's own code converts and describes the values. This class
- * adds what a parameter cannot carry: a text's stored bytes. Not thread-safe.
+ * adds what a parameter cannot carry: a text's stored bytes. Binding is slow, so a getter that needs no conversion
+ * bypasses the echo. Not thread-safe.
  */
 @SuppressWarnings("unchecked") // the driver implements getObject(int, Map) with a raw type
 final class BufferedResult extends DeclaredColumns implements Cursor {
+    private static final Set<String> PLAIN_GETTERS = Set.of("getString", "getLong", "getDouble", "getInt");
+
     private final StatementPool pool;
     private final Compiled echo;
     private final Rows rows;
 
-    /** The row that the echo returns. As in the driver, the first row can also be read before {@link #next}. */
+    /** The row that the getters read. As in the driver, the first row can also be read before {@link #next}. */
     private List<@Nullable Object> current;
+
+    /** Whether the echo has the {@link #current} row. */
+    private boolean isEchoCurrent = true;
 
     /** How often {@link #next} has returned true. The driver's own count is only an int. */
     private long position;
@@ -45,8 +52,33 @@ final class BufferedResult extends DeclaredColumns implements Cursor {
     }
 
     @Override
-    public ResultSet rows() {
+    public ResultSet rows() throws SQLException {
+        if (!isEchoCurrent) {
+            echo.restart(parameters());
+            isEchoCurrent = true;
+        }
         return this;
+    }
+
+    @Override
+    public @Nullable Object getUnconverted(String getter, Object[] arguments) throws SQLException {
+        if (isEchoCurrent) {
+            return null;
+        }
+        if (getter.equals("wasNull")) {
+            return current.get(markCol(lastCol)) == null;
+        }
+        if (arguments.length != 1 || !PLAIN_GETTERS.contains(getter)) {
+            return null;
+        }
+        int column = arguments[0] instanceof String name ? findColumn(name) : (Integer) arguments[0];
+        Object value = current.get(markCol(column));
+        return switch (getter) {
+            case "getString" -> value instanceof String ? value : null;
+            case "getLong" -> value instanceof Long ? value : null;
+            case "getDouble" -> value instanceof Double ? value : null;
+            default -> value instanceof Long number && number == number.intValue() ? number.intValue() : null;
+        };
     }
 
     @Override
@@ -105,7 +137,7 @@ final class BufferedResult extends DeclaredColumns implements Cursor {
         }
         if (position > 0) {
             current = readRow();
-            echo.restart(parameters());
+            isEchoCurrent = false;
         }
         if (isAtEnd) {
             pastLastRow = true;

@@ -7,7 +7,12 @@ import org.jspecify.annotations.Nullable;
 /** The result of a read whose rows SQLite computes on demand. */
 public interface Cursor {
     /** Returns the driver's result, for its getters. The driver reuses that object for each result of a statement. */
-    ResultSet rows();
+    ResultSet rows() throws SQLException;
+
+    /** Returns the result of a getter if that is quicker than calling it on the {@link #rows}, and otherwise null. */
+    default @Nullable Object getUnconverted(String getter, Object[] arguments) throws SQLException {
+        return null;
+    }
 
     boolean next() throws SQLException;
 

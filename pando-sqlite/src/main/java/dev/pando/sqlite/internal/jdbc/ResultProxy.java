@@ -74,8 +74,13 @@ final class ResultProxy extends JdbcProxy<ResultSet> {
             case "next" -> next();
             case "getStatement" -> statement == null ? null : statement.proxy;
             case "getMetaData" -> view(ResultSetMetaData.class, this::describe);
-            default -> forward(target(), method, arguments);
+            default -> get(method, arguments);
         };
+    }
+
+    private @Nullable Object get(Method method, Object[] arguments) throws SQLException {
+        Object unconverted = end == null ? cursor.getUnconverted(method.getName(), arguments) : null;
+        return unconverted != null ? unconverted : forward(target(), method, arguments);
     }
 
     @Override

@@ -137,10 +137,12 @@ public record Rows(
 
     /** Copies the current row of a result of the driver. */
     public static List<@Nullable Object> currentRowOf(ResultSet result) throws SQLException {
-        return ((CoreStatement) result.getStatement()).pointer.safeRun(Rows::currentRowOf);
+        CoreStatement source = (CoreStatement) result.getStatement();
+        boolean isUtf8 = source.conn instanceof TrackingConnection own && own.storesUtf8();
+        return source.pointer.safeRun((db, statement) -> currentRowOf(db, statement, isUtf8));
     }
 
-    private static List<@Nullable Object> currentRowOf(DB db, long statement) throws SQLException {
+    private static List<@Nullable Object> currentRowOf(DB db, long statement, boolean isUtf8) throws SQLException {
         int size = db.column_count(statement);
         List<@Nullable Object> row = new ArrayList<>(size);
         for (int i = 0; i < size; i++) {
@@ -148,7 +150,7 @@ public record Rows(
                     switch (db.column_type(statement, i)) {
                         case Codes.SQLITE_INTEGER -> Long.valueOf(db.column_long(statement, i));
                         case Codes.SQLITE_FLOAT -> Double.valueOf(db.column_double(statement, i));
-                        case Codes.SQLITE_TEXT -> textOf(db, statement, i);
+                        case Codes.SQLITE_TEXT -> textOf(db, statement, i, isUtf8);
                         case Codes.SQLITE_BLOB -> db.column_blob(statement, i);
                         default -> null;
                     });
@@ -156,9 +158,9 @@ public record Rows(
         return row;
     }
 
-    private static Object textOf(DB db, long statement, int index) throws SQLException {
+    private static Object textOf(DB db, long statement, int index, boolean isUtf8) throws SQLException {
         byte[] bytes = db.column_blob(statement, index); // first, because reading the text converts it to UTF-8
-        String text = db.column_text(statement, index);
+        String text = isUtf8 ? new String(bytes, UTF_8) : db.column_text(statement, index);
         return Arrays.equals(bytes, text.getBytes(UTF_8)) ? text : new StoredText(text, bytes);
     }
 

@@ -108,7 +108,12 @@ public final class StatementPool {
 
     /** Returns whether a handler may still be reading the result of a statement. */
     public boolean hasOpenResult() {
-        return lent.stream().anyMatch(Compiled::hasOpenResult);
+        for (Compiled statement : lent) {
+            if (statement.hasOpenResult()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Calls a method of the metadata of this pool's connection, and reads its whole result. */
