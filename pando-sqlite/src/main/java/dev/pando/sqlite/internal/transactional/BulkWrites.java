@@ -14,11 +14,22 @@ final class BulkWrites {
     /** A prime, so that the sample does not follow a pattern in the rows. */
     private static final int RUNS_PER_SAMPLE = 17;
 
+    private static final int RUNS_OF_BATCH = 16;
     private static final int MAX_STATEMENTS = 64;
     private static final int MAX_SQL_CHARS = 8_192;
 
     /** How often each statement has run, by its text. */
     private final Map<String, Long> runs = new HashMap<>();
+
+    private String latest = "";
+    private long runsInRow;
+
+    /** Counts a run, and returns whether the statement has just run many times in a row, as in a batch. */
+    boolean repeats(ParsedSql sql) {
+        runsInRow = sql.text().equals(latest) ? runsInRow + 1 : 1;
+        latest = sql.text();
+        return sql.isDml() && runsInRow > RUNS_OF_BATCH;
+    }
 
     /** Counts a run, and returns whether it may go without a checksum. */
     boolean skips(ParsedSql sql) {

@@ -70,6 +70,9 @@ final class Recorder extends QueryBackend {
     /** The value of {@code last_insert_rowid()} that SQLite has not received yet; null if SQLite's own is right. */
     private @Nullable Long postponedRowId;
 
+    /** SQLite's own {@code last_insert_rowid()}, if the latest write has shown it; otherwise null. */
+    private @Nullable Long knownRowId;
+
     /** Whether a write may have violated a deferred constraint. */
     private boolean mayHaveDeferred;
 
@@ -176,6 +179,8 @@ final class Recorder extends QueryBackend {
         if (isReadOnly) {
             return super.write(statement, values, rollBack);
         }
+        Long rowIdBefore = knownRowId;
+        knownRowId = null;
         SchemaFacts facts = engine.schema.facts();
         if (engine.hasForeignKeys()) {
             mayHaveDeferred |= facts.hasDeferredKeys() || isDeferring();
@@ -183,8 +188,9 @@ final class Recorder extends QueryBackend {
         ParsedSql sql = statement.parsed;
         engine.beforeWrite(sql);
         boolean hasWrongKeys = keyCheck.prepare(sql);
+        boolean isRepeated = bulk.repeats(sql);
         boolean isBulk = changes.isLarge() && bulk.skips(sql);
-        boolean gainsWithoutSavepoint = engine.mayBuffer(sql) || (isBulk && !mayKeepRows(sql, facts));
+        boolean gainsWithoutSavepoint = engine.mayBuffer(sql) || ((isBulk || isRepeated) && !mayKeepRows(sql, facts));
         boolean hasSavepoint = hasWrongKeys || hasReplayed || !gainsWithoutSavepoint || engine.pool.hasOpenResult();
         WriteEngine.Purpose purpose = isBulk ? WriteEngine.Purpose.RECORD_UNCHECKED : WriteEngine.Purpose.RECORD;
         if (hasSavepoint) {
@@ -216,8 +222,16 @@ final class Recorder extends QueryBackend {
         if (hasSavepoint) {
             engine.control("RELEASE pando_statement");
         }
+        if (sql.isDml() && result.failure() == null && !hasWrongKeys && !mayHideRowId(facts)) {
+            knownRowId = engine.changed.lastInsertedRowIdOr(rowIdBefore);
+        }
         checkLimits();
         return result;
+    }
+
+    /** The inserts of triggers and virtual tables would hide whether the statement itself has inserted a row. */
+    private static boolean mayHideRowId(SchemaFacts facts) {
+        return facts.hasTriggers() || facts.hasVirtualTables();
     }
 
     /** Runs a write that should have the other setting of foreign keys, and throws if that changes its outcome. */
@@ -362,6 +376,7 @@ final class Recorder extends QueryBackend {
     @Override
     public void setCounters(Counters counters) {
         postponedRowId = counters.lastRowId();
+        knownRowId = null;
         changedRows = counters.changedRows();
         totalChanges = counters.totalChanges();
     }
@@ -379,12 +394,10 @@ final class Recorder extends QueryBackend {
         return super.compile(pool, sql);
     }
 
-    /** The inserts of triggers and virtual tables would hide whether the statement itself has inserted a row. */
     private boolean mayNeedRowId(ParsedSql sql) {
         SchemaFacts facts = engine.schema.facts();
         return facts.readsLastRowId()
-                || facts.hasTriggers()
-                || facts.hasVirtualTables()
+                || mayHideRowId(facts)
                 || !(sql.isDml() || sql.kind() == ParsedSql.Kind.SELECT)
                 || sql.text().toLowerCase(Locale.ROOT).contains("last_insert_rowid");
     }
@@ -395,6 +408,7 @@ final class Recorder extends QueryBackend {
         if (lastRowId() != wanted) { // setting it costs ten times as much
             engine.scratch.setLastRowId(wanted);
         }
+        knownRowId = null;
     }
 
     @Override
@@ -404,7 +418,10 @@ final class Recorder extends QueryBackend {
 
     @Override
     public long lastRowId() {
-        return postponedRowId != null ? postponedRowId : engine.scratch.lastRowId();
+        if (postponedRowId != null) {
+            return postponedRowId;
+        }
+        return knownRowId != null ? knownRowId : engine.scratch.lastRowId();
     }
 
     /**

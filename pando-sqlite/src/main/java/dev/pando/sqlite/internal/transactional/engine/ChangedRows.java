@@ -45,6 +45,9 @@ public final class ChangedRows implements SQLiteUpdateListener {
     private boolean hasKeys;
     private boolean isListening;
 
+    /** The id of the row that the statement has inserted last; null if it has inserted none that has an id. */
+    private @Nullable Long lastInsertedRowId;
+
     /** The schema before the running statement; null while no statement is being tracked. */
     private @Nullable SchemaFacts schema;
 
@@ -79,6 +82,7 @@ public final class ChangedRows implements SQLiteUpdateListener {
         clearHashes();
         count = 0;
         hasKeys = false;
+        lastInsertedRowId = null;
         schema = isWanted ? facts : null;
         if (isWanted && !isListening) {
             link.connection.addUpdateListener(this);
@@ -109,6 +113,9 @@ public final class ChangedRows implements SQLiteUpdateListener {
             return;
         }
         Table table = note(change, name, schema);
+        if (change == SQLiteUpdateListener.Type.INSERT) {
+            lastInsertedRowId = rowId;
+        }
         if (change != SQLiteUpdateListener.Type.DELETE) {
             table.rowIds.accept(rowId);
         }
@@ -175,12 +182,11 @@ public final class ChangedRows implements SQLiteUpdateListener {
 
     /** Returns whether the statement has inserted a row that has a row id. */
     public boolean hasInsertedRowId() {
-        for (Table table : tables.values()) {
-            if (table.changes.contains(SQLiteUpdateListener.Type.INSERT) && table.rowIds.getCount() > 0) {
-                return true;
-            }
-        }
-        return false;
+        return lastInsertedRowId != null;
+    }
+
+    public @Nullable Long lastInsertedRowIdOr(@Nullable Long earlier) {
+        return lastInsertedRowId != null ? lastInsertedRowId : earlier;
     }
 
     /** Returns the number of reported changes. SQLite reports none for a {@code DELETE} that empties a table at once. */
