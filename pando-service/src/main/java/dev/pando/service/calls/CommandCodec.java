@@ -7,6 +7,7 @@ import dev.pando.internal.service.LevelAwareCodec;
 import dev.pando.service.Command;
 import dev.pando.service.declarations.RequestType;
 import dev.pando.service.keys.RequestKey;
+import dev.pando.service.store.SharedStore;
 import dev.pando.service.tools.AgendaRequests;
 import dev.pando.service.tools.BuiltIn;
 import dev.pando.service.tools.ExactJson;
@@ -46,6 +47,9 @@ public record CommandCodec(ServiceDefinition service) implements LevelAwareCodec
         if (command instanceof Keyed keyed) {
             return typeOf(keyed.command()).encode(Frame.KEYED, keyed.key().encode(), keyed.command());
         }
+        if (command instanceof SharedStore.BinaryRequest binary && binary.mayTravelAsBytes()) {
+            return Frame.encode(Frame.BINARY, typeOf(command).name(), binary.toBytes());
+        }
         return typeOf(command).encodePlain(command);
     }
 
@@ -66,6 +70,9 @@ public record CommandCodec(ServiceDefinition service) implements LevelAwareCodec
     @Override
     public Command<?> decode(ByteBuffer bytes, int protocolLevel) {
         try {
+            if (Frame.isBinary(bytes)) {
+                return BinaryCommands.decode(readType(service, bytes), bytes);
+            }
             boolean hasKey = Frame.readForm(bytes, Frame.KEYED);
             RequestType type = service.declarations().request(Frame.readName(bytes), Command.class);
             RequestKey key = hasKey ? RequestKey.decode(bytes) : null;
@@ -78,7 +85,7 @@ public record CommandCodec(ServiceDefinition service) implements LevelAwareCodec
 
     @Override
     public void checkNew(byte[] command, int protocolLevel) {
-        if (Frame.isBuiltIn(command)) {
+        if (Frame.isBuiltIn(command) || Frame.isBinary(ByteBuffer.wrap(command))) {
             return;
         }
         if (Exponents.mayExceedLimit(command)) {
@@ -151,8 +158,11 @@ public record CommandCodec(ServiceDefinition service) implements LevelAwareCodec
 
     /** Returns the type of an encoded command, without running any of the application's code. */
     public static RequestType typeIn(ServiceDefinition service, byte[] encoded) {
-        ByteBuffer bytes = ByteBuffer.wrap(encoded);
-        Frame.readForm(bytes, Frame.KEYED);
+        return readType(service, ByteBuffer.wrap(encoded));
+    }
+
+    private static RequestType readType(ServiceDefinition service, ByteBuffer bytes) {
+        Frame.readForm(bytes, Frame.isBinary(bytes) ? Frame.BINARY : Frame.KEYED);
         return service.declarations().request(Frame.readName(bytes), Command.class);
     }
 }

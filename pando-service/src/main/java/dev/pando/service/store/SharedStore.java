@@ -14,6 +14,17 @@ public interface SharedStore {
     /** Marks a command or a query that the store runs by itself, without a handler. */
     interface Request {}
 
+    /**
+     * A command with so many bytes that Base64 in JSON would be slow. Its class has a public constructor that reads the
+     * result of {@link #toBytes} from a {@code ByteBuffer}.
+     */
+    interface BinaryRequest extends Request {
+        /** Returns whether the command depends on protocol level 7. A leader of release 0.7 reads only JSON. */
+        boolean mayTravelAsBytes();
+
+        byte[] toBytes();
+    }
+
     /** The result of a {@link Request}, and its changes. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Evaluated(@Nullable Object result, byte[] changes) {}

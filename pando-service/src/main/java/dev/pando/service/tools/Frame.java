@@ -23,6 +23,9 @@ public final class Frame {
     /** A {@link BuiltIn} query or command, which has no header. An effect has the form 4. */
     public static final byte BUILT_IN = 5;
 
+    /** A command of the JDBC driver, which has no header, and its own encoding instead of JSON. */
+    public static final byte BINARY = 6;
+
     /** Starts the error for an unknown form, in every release. */
     static final String MALFORMED = "The bytes are not a request of a service.";
 
@@ -49,6 +52,11 @@ public final class Frame {
 
     public static boolean isBuiltIn(byte[] frame) {
         return frame.length > 0 && frame[0] == BUILT_IN;
+    }
+
+    /** Returns whether the buffer's next byte is the form {@link #BINARY}. */
+    public static boolean isBinary(ByteBuffer bytes) {
+        return bytes.hasRemaining() && bytes.get(bytes.position()) == BINARY;
     }
 
     /** Decodes a frame that {@linkplain #isBuiltIn is built in}. */

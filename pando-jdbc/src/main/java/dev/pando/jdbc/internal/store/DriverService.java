@@ -5,7 +5,9 @@ import dev.pando.service.Command;
 import dev.pando.service.Query;
 import dev.pando.service.Service;
 import dev.pando.service.store.SharedStore;
+import dev.pando.sqlite.internal.changes.Changes;
 import dev.pando.sqlite.internal.changes.DriverChanges;
+import java.nio.ByteBuffer;
 
 /** Declares the requests with which the driver's members lock and commit. {@link Decisions} runs the commands. */
 public final class DriverService {
@@ -58,7 +60,31 @@ public final class DriverService {
             long replayMs,
             Afterwards afterwards,
             long leaseMs)
-            implements Command<Boolean>, SharedStore.Request {
+            implements Command<Boolean>, SharedStore.BinaryRequest {
+        /** Reads the result of {@link #toBytes}. */
+        public Commit(ByteBuffer in) {
+            this(
+                    BinaryFields.text(in),
+                    new Head(in.getLong(), in.getLong()),
+                    in.getLong(),
+                    in.getLong(),
+                    BinaryFields.bytes(in),
+                    in.getLong(),
+                    Afterwards.valueOf(BinaryFields.text(in)),
+                    in.getLong());
+        }
+
+        @Override
+        public boolean mayTravelAsBytes() {
+            return changes.length > 0 && changes[0] == Changes.DATED_STATEMENTS;
+        }
+
+        @Override
+        public byte[] toBytes() {
+            return BinaryFields.encode(
+                    owner, base.number(), base.tag(), tag, dateMs, changes, replayMs, afterwards.name(), leaseMs);
+        }
+
         /** Returns whether this commit publishes a {@link StagedCommit}. */
         public boolean publishes() {
             return DriverChanges.areStaged(changes);
@@ -76,11 +102,33 @@ public final class DriverService {
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Stage(String owner, Head base, long tag, long dateMs, long totalBytes, long offset, byte[] chunk)
-            implements Command<Boolean>, SharedStore.Request {
+            implements Command<Boolean>, SharedStore.BinaryRequest {
         public Stage {
             if (offset < 0 || chunk.length == 0 || chunk.length > totalBytes - offset) {
                 throw new IllegalArgumentException("A chunk must be a part of its commit's changes.");
             }
+        }
+
+        /** Reads the result of {@link #toBytes}. */
+        public Stage(ByteBuffer in) {
+            this(
+                    BinaryFields.text(in),
+                    new Head(in.getLong(), in.getLong()),
+                    in.getLong(),
+                    in.getLong(),
+                    in.getLong(),
+                    in.getLong(),
+                    BinaryFields.bytes(in));
+        }
+
+        @Override
+        public boolean mayTravelAsBytes() {
+            return true;
+        }
+
+        @Override
+        public byte[] toBytes() {
+            return BinaryFields.encode(owner, base.number(), base.tag(), tag, dateMs, totalBytes, offset, chunk);
         }
     }
 
