@@ -128,7 +128,10 @@ final class DriverMutants {
             Mutant.of(
                     "driver-kept-lock-needs-no-proof",
                     "A transaction that only reads relies on the clock alone.",
-                    JDBC.edit("internal/connection/SqlTransaction", "seen != null && needsProof()", "false")),
+                    JDBC.edit(
+                            "internal/connection/SqlTransaction",
+                            "seen == null || !needsProof() || prove(seen)",
+                            "true")),
             Mutant.of(
                     "driver-turn-never-ends",
                     "A busy member starves the others.",

@@ -20,6 +20,11 @@ record LocalView(Member member, Supplier<DriverStore> stores) implements MemberV
     }
 
     @Override
+    public Object grant() {
+        return stores.get().grant();
+    }
+
+    @Override
     public Head head() {
         return stores.get().head();
     }

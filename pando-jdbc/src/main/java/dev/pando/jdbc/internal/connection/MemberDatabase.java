@@ -67,7 +67,7 @@ public final class MemberDatabase {
     /** Where temporary files go: the data directory, and not the store's, whose files enter checkpoints. */
     final Path directory;
 
-    /** The most changes that fit into one command. It carries them in Base64, which needs 4 bytes for every 3. */
+    /** The most changes that fit into one command. Below protocol level 7, it carries them in Base64. */
     final int maxChangeBytes;
 
     private final LocalView view;
@@ -190,9 +190,24 @@ public final class MemberDatabase {
         }
     }
 
+    /** A wait that may share its round trip with a barrier. */
+    interface OtherWait {
+        void run() throws SQLException;
+    }
+
+    /** Starts a linearizable barrier, waits for something else, and then for that barrier. */
+    void barrierBeside(OtherWait first, CallLimits limits) throws SQLException {
+        await(byQuorum, first, limits);
+    }
+
     private void await(Barriers barriers, CallLimits limits) throws SQLException {
+        await(barriers, () -> {}, limits);
+    }
+
+    private void await(Barriers barriers, OtherWait first, CallLimits limits) throws SQLException {
         CompletableFuture<Boolean> barrier = barriers.join();
         try {
+            first.run();
             boolean unused = await(barrier, limits, () -> {});
         } catch (SQLException e) {
             barriers.leave(barrier);
@@ -206,6 +221,19 @@ public final class MemberDatabase {
      * @param meanwhile runs several times in each lease
      */
     <T> T await(CompletableFuture<T> call, CallLimits limits, Runnable meanwhile) throws SQLException {
+        if (call.isDone()) {
+            meanwhile.run();
+        } else {
+            awaitDone(call, limits, meanwhile);
+        }
+        try {
+            return call.join();
+        } catch (CompletionException e) {
+            throw errorOf(Errors.causeOf(e));
+        }
+    }
+
+    private void awaitDone(CompletableFuture<?> call, CallLimits limits, Runnable meanwhile) throws SQLException {
         Thread thread = Thread.currentThread();
         Deadlines deadlines = Deadlines.of(limits.caller(), environment.nowNanos());
         CompletableFuture<?> unused = call.whenComplete((value, failure) -> environment.unpark(thread));
@@ -221,11 +249,6 @@ public final class MemberDatabase {
             }
             return Math.min(deadlines.nanosUntilCheck(stop, nowNanos), Math.max(1, leaseNanos / POLLS_PER_LEASE));
         });
-        try {
-            return call.join();
-        } catch (CompletionException e) {
-            throw errorOf(Errors.causeOf(e));
-        }
     }
 
     /** After another program has edited the database, the member rebuilds it at once. Any other failure is thrown. */

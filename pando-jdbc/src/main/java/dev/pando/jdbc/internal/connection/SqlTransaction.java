@@ -622,20 +622,32 @@ final class SqlTransaction implements Draft.Owner {
         return new StagedSender(context.database, limits, proposal, this::touch).send(draft().spool());
     }
 
-    /** If only the member's clock shows that the reads were up to date, the leader confirms that with an empty commit. */
+    /** If only the member's clock shows that the reads were up to date, the leader confirms that. */
     private void commitReads() throws SQLException {
         Head seen = seenHead();
         releaseData();
         touch();
-        if (seen != null && needsProof()) {
-            boolean isConfirmed = runner.commit(life, Proposal.ofReads(seen), limits);
-            if (!isConfirmed && needsProof()) {
-                throw Errors.outdatedReads();
-            }
+        boolean isConfirmed = seen == null || !needsProof() || prove(seen);
+        if (!isConfirmed && needsProof()) {
+            throw Errors.outdatedReads();
         }
         if (life.hasAskedForTurn()) {
             runner.finish(life, limits);
         }
+    }
+
+    private boolean prove(Head seen) throws SQLException {
+        boolean usesBarrier = runner.beginProof(life);
+        if (!usesBarrier) {
+            return runner.commit(life, Proposal.ofReads(seen), limits);
+        }
+        boolean isProven;
+        try {
+            context.database.barrierBeside(() -> runner.finish(life, limits), limits);
+        } finally {
+            isProven = runner.endProof(life, seen);
+        }
+        return isProven;
     }
 
     /** Returns the state on which the transaction's results rest; null if it has none. */

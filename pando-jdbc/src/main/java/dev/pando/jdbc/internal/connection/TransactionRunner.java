@@ -8,6 +8,7 @@ import dev.pando.internal.command.AppendBurst;
 import dev.pando.internal.service.TimedCall;
 import dev.pando.jdbc.internal.store.Chain;
 import dev.pando.jdbc.internal.store.DriverStore;
+import dev.pando.jdbc.internal.store.Head;
 import dev.pando.jdbc.internal.store.PendingCommit;
 import dev.pando.jdbc.internal.store.PendingCommit.Decision;
 import dev.pando.jdbc.internal.transaction.Commands.Sent;
@@ -95,9 +96,17 @@ final class TransactionRunner {
     // Calls that never block
 
     void touch(TrackedTransaction transaction) {
-        if (transaction.state() == TrackedTransaction.State.RUNNING) {
+        if (core.needsTouch(transaction, environment.nowNanos())) {
             run(() -> core.touch(transaction));
         }
+    }
+
+    boolean beginProof(TrackedTransaction transaction) {
+        return call(() -> core.beginProof(transaction));
+    }
+
+    boolean endProof(TrackedTransaction transaction, Head seen) {
+        return call(() -> core.endProof(transaction, seen));
     }
 
     void abort(TrackedTransaction transaction) {

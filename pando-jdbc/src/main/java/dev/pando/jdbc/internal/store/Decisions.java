@@ -185,7 +185,7 @@ final class Decisions {
         if (commit.publishes()) {
             hasPublished = true;
         } else {
-            writer.reserve().verify(attempt, commit.changes(), commit.dateMs());
+            store.verified.verify(attempt, commit);
         }
         moveTo(commit.head(), next);
         return new SharedStore.Evaluated(true, changes);

@@ -52,6 +52,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
 
     final boolean handlersHaveForeignKeys;
     final Verifier verifier = new Verifier();
+    final VerifiedCommits verified;
 
     private final RecordedDatabase database;
     private final DeferredRecords records;
@@ -63,6 +64,11 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
 
     /** The lock after the running batch so far. */
     private WriteLock batchLock;
+
+    /** Identifies the grant in {@link #lock}, and in {@link #batchLock}. */
+    private volatile Object grant = new Object();
+
+    private Object batchGrant = grant;
 
     /** When this member applied the grant to the current holder, or that holder's last commit. */
     private volatile long grantedNanos = System.nanoTime();
@@ -92,6 +98,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
         handlersHaveForeignKeys = options.enforcesForeignKeys();
         database = new RecordedDatabase(context, DatabaseFiles.DATA, options);
         writer = new SharedWriter(database, this::head);
+        verified = new VerifiedCommits(database, writer);
         snapshots = new Snapshots(database::openForReading);
         database.onLargeLog(snapshots::unpinIdle);
         exports = new Exports(snapshots);
@@ -108,6 +115,11 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
 
     public WriteLock lock() {
         return lock;
+    }
+
+    /** Returns an object that is replaced whenever the lock changes its holder, also within one batch. */
+    public Object grant() {
+        return grant;
     }
 
     public Head head() {
@@ -143,7 +155,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
 
     @Override
     public long takeBackgroundNanos() {
-        return staging.takePreparedNanos();
+        return staging.takePreparedNanos() + verified.takeSavedNanos();
     }
 
     @Override
@@ -175,6 +187,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
 
     @Override
     public byte[] beginEvaluation(Attendance members, long timeMs) {
+        verified.clear();
         decisions = new Decisions(this, members, evaluatedHead);
         return decisions.removeDeadOwners(timeMs);
     }
@@ -223,8 +236,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
     public void rollBack() {
         decisions = null;
         if (writer.isReserved()) {
-            database.rollBack();
-            writer.release();
+            verified.endEvaluation(head);
         }
     }
 
@@ -262,13 +274,19 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
         }
         records.write(Map.of(LOCK, changes.lock()), List.of());
         WriteLock next = WriteLock.decode(changes.lock());
-        if (isCommit || next.sinceMs() != batchLock.sinceMs() || !next.holder().equals(batchLock.holder())) {
+        boolean isNewGrant =
+                next.sinceMs() != batchLock.sinceMs() || !next.holder().equals(batchLock.holder());
+        if (isNewGrant) {
+            batchGrant = new Object();
+        }
+        if (isCommit || isNewGrant) {
             grantedNanos = System.nanoTime();
         }
         batchLock = next;
     }
 
     private void applyStep(StagedCommit.Step step) {
+        verified.flush();
         if (step.chunk().length > 0) {
             beforeWriting();
         }
@@ -282,21 +300,32 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
 
     private void applyCommit(byte[] statements, long dateMs, Head next) {
         beforeWriting();
-        if (!DriverChanges.areStaged(statements)) {
-            writer.reserve().apply(statements, dateMs);
+        if (verified.continuesWith(next)) {
+            verified.applyNext();
         } else {
-            if (writer.isReserved()) {
-                records.save(); // a preparation first commits the batch so far, which must include its head
-            }
-            staging.publish(next.tag());
+            verified.flush();
+            run(statements, dateMs, next);
         }
         batchHead = next;
         records.write(Map.of(Head.RECORD, next.encode()), List.of());
     }
 
+    private void run(byte[] statements, long dateMs, Head next) {
+        verified.clear();
+        if (!DriverChanges.areStaged(statements)) {
+            writer.reserve().apply(statements, dateMs);
+            return;
+        }
+        if (writer.isReserved()) {
+            records.save(); // a preparation first commits the batch so far, which must include its head
+        }
+        staging.publish(next.tag());
+    }
+
     /** A batch that only changes the lock leaves the database and any draft alone. */
     @Override
     public void endBatch() {
+        verified.flush();
         if (records.isFull()) {
             writer.reserveIfUnused();
         }
@@ -306,6 +335,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
         }
         snapshots.endIdle();
         exports.endIdle();
+        grant = batchGrant;
         lock = batchLock;
         staging.afterBatch();
         lockListener.run();

@@ -33,6 +33,9 @@ public final class SharedWriter {
     /** The state beneath any draft; null if no application thread has left anything. Guarded by the mutex. */
     private @Nullable Head base;
 
+    /** Whether the {@link #base} is what the leader has verified, and no thread has used it since. Guarded by the mutex. */
+    private boolean isBaseVerified;
+
     /**
      * Whether the state machine thread has a batch in the connection. It cannot hold the mutex instead, because another
      * thread ends the batch if a handler is abandoned. Changed under the mutex.
@@ -126,6 +129,7 @@ public final class SharedWriter {
     }
 
     private <T> T run(Drafter borrower, Chain chain, Loan<T> loan) throws SQLException {
+        isBaseVerified = false;
         boolean hasBase = chain.tip().equals(base);
         boolean hasDraft = hasBase && borrower.equals(drafter);
         if (!hasDraft && (!hasBase || drafter != null)) {
@@ -179,6 +183,7 @@ public final class SharedWriter {
         Drafter dropped = drafter;
         drafter = null;
         base = null;
+        isBaseVerified = false;
         try {
             if (dropped != null) {
                 dropped.beforeDrop();
@@ -233,6 +238,38 @@ public final class SharedWriter {
             drafter = null;
             base = null;
             isReserved = true;
+            return true;
+        });
+    }
+
+    /**
+     * Like {@link #reserve}, but keeps the commits that were {@linkplain #releaseVerified left} in the connection.
+     * Returns false, and does nothing, if they are gone or a borrower has built on them.
+     */
+    boolean reserveVerified(Head tip) {
+        boolean isLocked = mutex.tryLock(); // a borrower that has the connection is about to use it
+        if (!isLocked) {
+            return false;
+        }
+        try {
+            boolean isThere = isBaseVerified && tip.equals(base);
+            if (isThere) {
+                base = null;
+                isBaseVerified = false;
+                isReserved = true;
+            }
+            return isThere;
+        } finally {
+            mutex.unlock();
+        }
+    }
+
+    /** Like {@link #release}, after an evaluation that has left its commits in the connection. */
+    void releaseVerified(Head tip) {
+        locked(() -> {
+            base = tip;
+            isBaseVerified = true;
+            release();
             return true;
         });
     }

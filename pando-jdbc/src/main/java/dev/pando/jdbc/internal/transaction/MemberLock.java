@@ -13,9 +13,10 @@ import java.util.concurrent.TimeUnit;
  * Requests, renews and releases the replicated {@link WriteLock} for this member, and tracks its <i>place</i> in the
  * lock's queue. The member keeps the lock between its transactions, so that they need no request of their own.
  *
- * <p>A kept lock rests on clocks, so the leader still checks each transaction: one that commits without a write sends
- * an empty commit. A rollback skips this check, and so does a transaction that has been idle for half a lease. Between
- * statements, only a migration renews the lock, because a thread that hangs in a transaction must not block all writers.
+ * <p>A kept lock rests on clocks, so the leader still checks each transaction: one that commits without a write waits
+ * for a read barrier. A rollback skips this check, and so does a transaction that has been idle for half a lease.
+ * Between statements, only a migration renews the lock, because a thread that hangs in a transaction must not block all
+ * writers.
  */
 final class MemberLock {
     private static final int RENEWALS_PER_LEASE = 3;
@@ -56,6 +57,9 @@ final class MemberLock {
     private long renewedNanos;
 
     private long heldSinceNanos;
+
+    /** Whether another member or a handler has held the lock since the end of this member's latest turn. */
+    private boolean wasHeldByOther;
     /** When the holder's lease may have passed. Only a later request removes a holder that has expired. */
     private long retryNanos;
 
@@ -81,12 +85,21 @@ final class MemberLock {
         return nowNanos < certainUntilNanos;
     }
 
+    /** Returns whether the applied lock names this member, whatever commands are in flight. */
+    boolean isAppliedHolder() {
+        return view.lock().holder().equals(owner);
+    }
+
+    void noteOwnTurn() {
+        wasHeldByOther = false;
+    }
+
     boolean isWantedByOthers() {
         return view.lock().isWantedByOthers(owner);
     }
 
     /**
-     * Decides what becomes of the lock after a transaction. Members that write in turn at a low rate release it, because
+     * Decides what becomes of the lock after a transaction. Members that use it in turn at a low rate release it, because
      * taking it from an idle holder costs one more commit.
      *
      * @param hasWaiters whether further transactions of this member wait
@@ -96,7 +109,8 @@ final class MemberLock {
             boolean hasTime = state == State.HELD && nowNanos - heldSinceNanos < SHARE_NANOS;
             return hasWaiters && hasTime ? Afterwards.KEEP : Afterwards.PASS;
         }
-        return hasWaiters || pending.areLatest(view.head()) ? Afterwards.KEEP : Afterwards.RELEASE;
+        boolean isOnlyUser = !wasHeldByOther && pending.areLatest(view.head());
+        return hasWaiters || isOnlyUser ? Afterwards.KEEP : Afterwards.RELEASE;
     }
 
     // Commands
@@ -195,10 +209,11 @@ final class MemberLock {
 
     /** Follows the applied lock, which also shows a grant or a loss that no response announces. */
     void followApplied(long nowNanos) {
+        WriteLock applied = view.lock();
+        wasHeldByOther |= !applied.activeHolder().isEmpty() && !applied.holder().equals(owner);
         if (state != State.QUEUED && state != State.HELD) {
             return;
         }
-        WriteLock applied = view.lock();
         if (applied.holder().equals(owner)) {
             if (state == State.QUEUED) {
                 heldSinceNanos = nowNanos;

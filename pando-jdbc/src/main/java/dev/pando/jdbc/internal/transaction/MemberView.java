@@ -16,6 +16,9 @@ public interface MemberView {
 
     WriteLock lock();
 
+    /** Returns an object that identifies the lock's current grant. Each change of the holder replaces it. */
+    Object grant();
+
     Head head();
 
     Health health();

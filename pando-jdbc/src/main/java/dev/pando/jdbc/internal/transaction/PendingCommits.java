@@ -14,14 +14,17 @@ import org.jspecify.annotations.Nullable;
 final class PendingCommits {
     /** Each commit with its waiters, in the order in which the commits were added. */
     private final Map<PendingCommit, List<TrackedTransaction>> undecided = new LinkedHashMap<>();
-    /** The state after the last change that this member has proposed; null before the first. */
+    /** The state that this member's latest turn has left or proposed; null before the first. */
     private @Nullable Head last;
 
     void add(PendingCommit pending) {
         undecided.put(pending, new ArrayList<>());
-        if (pending.hasChanges()) {
-            last = pending.commit().head();
-        }
+        last = pending.commit().head();
+    }
+
+    /** Notes a turn that has ended without a commit. */
+    void noteSeen(Head applied) {
+        last = on(applied).tip();
     }
 
     void addWaiter(PendingCommit pending, TrackedTransaction waiter) {
@@ -48,7 +51,7 @@ final class PendingCommits {
         return Chain.of(applied, undecided.keySet());
     }
 
-    /** Returns whether no other member, and no handler, has written since this member did. */
+    /** Returns whether no other member, and no handler, has written since this member's latest turn. */
     boolean areLatest(Head applied) {
         return on(applied).tip().equals(last);
     }

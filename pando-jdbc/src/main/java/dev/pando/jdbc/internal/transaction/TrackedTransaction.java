@@ -85,8 +85,11 @@ public final class TrackedTransaction {
     Freshness freshness = Freshness.GUESS;
     /** The number of the first command that the member has sent since the latest statement began to wait. */
     long firstCommand;
+    /** The {@linkplain MemberView#grant grant} under which it has received its {@link #freshness}; null before. */
+    @Nullable Object grant;
+
     /** When the application last used the transaction during its turn. */
-    long usedNanos;
+    volatile long usedNanos;
     /** The commit whose decision ends the current wait; null if the wait is for something else. */
     @Nullable PendingCommit awaited;
 

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionCore {
     /** How long the member keeps the lock without a transaction. If it dies later, no other member has to wait. */
     private static final long MAX_IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** A use of a transaction counts again after this fraction of a lease. */
+    private static final int TOUCHES_PER_LEASE = 1_000;
+
     /** For how long a command must lack a response before a wait for other writers counts as an outage. */
     private static final long UNANSWERED_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -46,6 +49,9 @@ public final class TransactionCore {
 
     /** The migration that has, or has lost, the lock; null if there is none. */
     private @Nullable MigrationLock migration;
+
+    /** The number of read barriers between {@link #beginProof} and {@link #endProof}. */
+    private int proofs;
 
     private long nowNanos;
 
@@ -117,6 +123,12 @@ public final class TransactionCore {
         transaction.waitUntil(transaction.isMigration() ? deadlines.withoutBusyTimeout() : deadlines);
     }
 
+    /** Returns whether a {@link #touch} could change anything. Unlike the other methods, any thread may call it. */
+    public boolean needsTouch(TrackedTransaction transaction, long timeNanos) {
+        return transaction.state() == State.RUNNING
+                && timeNanos - transaction.usedNanos >= leaseNanos / TOUCHES_PER_LEASE;
+    }
+
     /** Notes that the application uses a transaction, which keeps its turn and renews the lease. */
     public void touch(TrackedTransaction transaction) {
         if (transaction.state() != State.RUNNING) {
@@ -156,6 +168,7 @@ public final class TransactionCore {
         long replayNanos = pending.on(view.head()).replayNanos() + proposal.replayNanos();
         PendingCommit commit = lock.commit(proposal, afterwards, nowNanos);
         pending.add(commit);
+        lock.noteOwnTurn();
         turns.remove(transaction, nowNanos);
         transaction.waitUntil(Deadlines.of(caller, nowNanos).afterReplay(replayNanos));
         pending.addWaiter(commit, transaction);
@@ -184,6 +197,32 @@ public final class TransactionCore {
         } else {
             confirm(transaction, decision);
         }
+    }
+
+    /**
+     * Returns whether a read barrier can prove that the reads of a running transaction were up to date. If so, the
+     * member keeps the lock until {@link #endProof}. Otherwise the lock is about to move on, and the empty commit that
+     * moves it is the proof.
+     */
+    public boolean beginProof(TrackedTransaction transaction) {
+        boolean keepsLock = lock.state() == MemberLock.State.HELD
+                && !lock.isWantedByOthers()
+                && afterTransaction() == Afterwards.KEEP;
+        if (transaction.state() != State.RUNNING || !keepsLock) {
+            return false;
+        }
+        proofs++;
+        return true;
+    }
+
+    /**
+     * Called once the barrier has ended. Returns whether no other member had written before it, because the state is
+     * still the one that the transaction has seen, or the member has held the lock since the transaction began.
+     */
+    public boolean endProof(TrackedTransaction transaction, Head seen) {
+        proofs--;
+        return view.head().equals(seen)
+                || (lock.isAppliedHolder() && view.grant().equals(transaction.grant));
     }
 
     /** Ends a transaction at once, because its caller has received an error or has gone. */
@@ -357,6 +396,7 @@ public final class TransactionCore {
         }
         if (locking.access() == Access.NONE) {
             locking.freshness = freshness;
+            locking.grant = view.grant();
         }
         MigrationLock own = locking.migration;
         if (own != null && locking.isMigration() && (migration == null || own.equals(migration))) {
@@ -384,7 +424,7 @@ public final class TransactionCore {
 
     /** Without a transaction, the member keeps the lock only briefly, and only until another asks for it. */
     private long releaseIfUnused() {
-        if (!turns.isUnused() || lock.state() == MemberLock.State.FREE) {
+        if (!turns.isUnused() || proofs > 0 || lock.state() == MemberLock.State.FREE) {
             return NEVER;
         }
         long endNanos = turns.idleSinceNanos() + MAX_IDLE_NANOS;
@@ -464,10 +504,13 @@ public final class TransactionCore {
         if (!needsPlace && afterTransaction() != Afterwards.KEEP) {
             lock.release(nowNanos);
         }
+        pending.noteSeen(view.head());
+        lock.noteOwnTurn();
     }
 
     private Afterwards afterTransaction() {
-        return migration != null ? Afterwards.KEEP : lock.afterTransaction(turns.hasWaiters(), pending, nowNanos);
+        boolean mustKeep = migration != null || proofs > 0;
+        return mustKeep ? Afterwards.KEEP : lock.afterTransaction(turns.hasWaiters(), pending, nowNanos);
     }
 
     private void wake(TrackedTransaction transaction, State next) {

@@ -47,6 +47,11 @@ final class ScriptedMember implements MemberView {
     }
 
     @Override
+    public Object grant() {
+        return List.of(lock.holder(), lock.sinceMs());
+    }
+
+    @Override
     public Head head() {
         return head;
     }

@@ -192,8 +192,23 @@ final class EvaluationTransaction {
         }
     }
 
-    /** Lets the {@linkplain #prepare prepared} transaction continue as an ordinary one, which its owner commits. */
+    /** Returns whether the transaction holds exactly the changes of this many handlers or commits, and nothing else. */
+    boolean holdsExactly(int count) {
+        return isOpen && isIntact && engine.isInTransaction() && evaluated.size() == count;
+    }
+
+    /** Notes that the caller has checked the file for edits. */
+    void noteChecked() {
+        hasUncheckedResults = false;
+    }
+
+    /**
+     * Lets a transaction that was {@linkplain #prepare prepared}, or has only {@linkplain #adopt adopted} changes,
+     * continue as an ordinary one, which its owner commits.
+     */
     void publish() {
+        isIntact = false;
+        evaluated.clear();
         engine.scratch.unlock();
         isOpen = false;
     }

@@ -250,12 +250,43 @@ public final class RecordedDatabase implements AutoCloseable {
     }
 
     public void rollBack() {
+        requireReliableResults();
+        endEvaluation();
+        checkpoints.afterRollback();
+    }
+
+    private void requireReliableResults() {
         if (batch.hasUncheckedResults()) {
             link.links.requireOwnContent();
         }
         link.links.requireIntact();
-        endEvaluation();
-        checkpoints.afterRollback();
+    }
+
+    /**
+     * Ends an evaluation without rolling it back, if it holds only the changes of this many calls of {@link #verify}.
+     * They stay until {@link #applyVerified} or {@link #rollBack}.
+     *
+     * @return false if the evaluation holds anything else
+     */
+    public boolean keepVerified(int count) {
+        if (!batch.holdsExactly(count)) {
+            return false;
+        }
+        requireReliableResults();
+        batch.noteChecked();
+        return true;
+    }
+
+    /** Makes the {@linkplain #keepVerified kept} changes part of the batch that is being applied. */
+    public void applyVerified() {
+        link.links.requireIntact();
+        noteCheckedWrites();
+        batch.publish();
+    }
+
+    private void noteCheckedWrites() {
+        wantsCheckpoint |= hasUncheckedWrites;
+        hasUncheckedWrites = false;
     }
 
     private void endEvaluation() {
@@ -269,8 +300,7 @@ public final class RecordedDatabase implements AutoCloseable {
         ChangesReader header = new ChangesReader(changes);
         if (header.code() != null) {
             startChecking();
-            wantsCheckpoint |= hasUncheckedWrites;
-            hasUncheckedWrites = false;
+            noteCheckedWrites();
         } else {
             hasUncheckedWrites |= changes.length > 0;
         }
