@@ -43,14 +43,14 @@ public final class FieldSums {
         return keys;
     }
 
-    /** Returns the sums so far. The array is never modified once the result is complete. */
+    /** Returns the sums so far. The next result modifies the array. */
     public long[] sums() {
         return sums;
     }
 
-    /** Starts a result, from the sums before it. */
-    void startFrom(long[] previous) {
-        sums = Arrays.copyOf(previous, keys.length);
+    /** Returns to a copy of earlier {@link #sums}, which forgets a partly added result. */
+    void resetTo(long[] earlier) {
+        sums = Arrays.copyOf(earlier, keys.length);
     }
 
     /** Adds one occurrence of a field to the field's sum and to the shape. */

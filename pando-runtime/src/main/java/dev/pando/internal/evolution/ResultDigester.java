@@ -67,7 +67,6 @@ public final class ResultDigester {
     /** Adds a rejected command, whose checksum is {@link #REJECTED}. */
     public void addRejection(long index) {
         if (format.kind() != Kind.RECIPE) {
-            fields.startFrom(fields.sums());
             addOutsideShape(OUTCOME_KEY, index, REJECTED);
         }
     }
@@ -83,18 +82,17 @@ public final class ResultDigester {
     }
 
     private long addContent(long index, EncodedResult result) {
-        long[] previous = fields.sums();
         if (mayBeJson(result)) {
-            fields.startFrom(previous);
+            long[] previous = fields.sums().clone();
             JsonFields json = new JsonFields(result, fields);
             long checksum = json.addAll(index);
             if (json.isValid()) {
                 addForm(index, json.rootType());
                 return checksum;
             }
+            fields.resetTo(previous);
         }
         long checksum = format.checksum(result);
-        fields.startFrom(previous);
         fields.add(contentKey, occurrence(contentKey, index), checksum);
         addForm(index, NOT_JSON);
         return checksum;

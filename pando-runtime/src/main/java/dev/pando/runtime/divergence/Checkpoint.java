@@ -47,6 +47,10 @@ record Checkpoint(long index, long result, long sum, long[] fields, int rank) {
     }
 
     int heapBytes() {
-        return FIXED_BYTES + Long.BYTES * fields.length;
+        return heapBytes(fields.length);
+    }
+
+    static int heapBytes(int fieldCount) {
+        return FIXED_BYTES + Long.BYTES * fieldCount;
     }
 }

@@ -62,7 +62,7 @@ record RecordedResults(long term, long checkedIndex, List<Checkpoint> origins, C
     RecordedResults thinnedTo(int heapBytes) {
         CheckpointHistory history = new CheckpointHistory();
         report.checkpoints().forEach(history::add);
-        history.thin(heapBytes / history.last().heapBytes());
+        history.thin(heapBytes);
         return new RecordedResults(term, checkedIndex, origins, new ChecksumReport(report.keys(), history.all()));
     }
 }

@@ -60,12 +60,8 @@ public final class ResultChecksums {
     }
 
     private void addCheckpoint(long index, long checksum) {
-        Checkpoint previous = history.last();
-        long result = withIndex(index, checksum);
-        int rank = CheckpointHistory.rank(previous.index(), index);
-        Checkpoint next = new Checkpoint(index, result, previous.sum() + result, fields().sums(), rank);
-        history.add(next);
-        if (history.size() * next.heapBytes() > RECENT_BYTES && hasGrown()) {
+        history.addCommand(index, withIndex(index, checksum), fields().sums());
+        if (history.size() * history.checkpointBytes() > RECENT_BYTES && hasGrown()) {
             thin(RECENT_BYTES * 3 / 4);
         }
     }
@@ -80,7 +76,7 @@ public final class ResultChecksums {
     }
 
     private void thin(int bytes) {
-        history.thin(bytes / history.last().heapBytes());
+        history.thin(bytes);
         thinnedSize = history.size();
     }
 
@@ -134,6 +130,6 @@ public final class ResultChecksums {
 
     /** The index of the last command; 0 if there is none. */
     long lastIndex() {
-        return history.last().index();
+        return history.lastIndex();
     }
 }
