@@ -14,12 +14,33 @@ final class DriverMutants {
                     "The leader does not ask for a new draft of a commit that was drafted on an earlier state.",
                     JDBC.edit("internal/store/Decisions", "!commit.base().equals(head)", "false")),
             Mutant.of(
+                    "driver-barrier-proves-any-read",
+                    "A reader commits although another member had written before it.",
+                    JDBC.edit(
+                            "internal/transaction/TransactionCore", " && view.grant().equals(transaction.grant)", "")),
+            Mutant.of(
+                    "driver-lock-passes-before-the-barrier",
+                    "A member releases the lock while a reader's barrier still needs it.",
+                    JDBC.edit(
+                            "internal/transaction/TransactionCore",
+                            "!turns.isUnused() || proofs > 0 ||",
+                            "!turns.isUnused() ||")),
+            Mutant.of(
+                    "driver-verified-run-replaces-another-commit",
+                    "A former leader keeps its verified run instead of the commit that the log has.",
+                    JDBC.edit("internal/store/VerifiedCommits", " && commits.get(reached).head().equals(next)", "")),
+            Mutant.of(
+                    "driver-verified-run-keeps-a-draft",
+                    "A draft that was made after a verified run is committed with it.",
+                    JDBC.edit("internal/store/SharedWriter", "isBaseVerified && tip.equals(base)", "true")),
+            Mutant.of(
+                    "driver-verified-run-is-applied-late",
+                    "A batch that ends between two verified commits lacks the first.",
+                    JDBC.edit("internal/store/DriverStore", "endBatch() {\n        verified.flush();", "endBatch() {")),
+            Mutant.of(
                     "driver-commit-is-not-verified",
                     "The leader accepts changes that no member can apply.",
-                    JDBC.edit(
-                            "internal/store/Decisions",
-                            "writer.reserve().verify(attempt, commit.changes(), commit.dateMs());",
-                            "")),
+                    JDBC.edit("internal/store/Decisions", "store.verified.verify(attempt, commit);", "")),
             Mutant.of(
                     "driver-handlers-ignore-the-lock",
                     "A declared command changes what an open transaction has read.",
@@ -107,10 +128,7 @@ final class DriverMutants {
             Mutant.of(
                     "driver-keeps-no-lock",
                     "A lone writer pays for two commits.",
-                    JDBC.edit(
-                            "internal/transaction/MemberLock",
-                            "hasWaiters || pending.areLatest(view.head())",
-                            "hasWaiters")),
+                    JDBC.edit("internal/transaction/MemberLock", "hasWaiters || isOnlyUser", "hasWaiters")),
             Mutant.of(
                     "driver-idle-member-keeps-the-lock",
                     "Writers wait for a lease after an idle member dies.",

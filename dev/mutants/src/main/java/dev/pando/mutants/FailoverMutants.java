@@ -29,7 +29,7 @@ final class FailoverMutants {
             Mutant.of(
                     "s20-every-read-takes-a-lease",
                     "A leader takes a lease from a round that it did not announce as one.",
-                    RAFT.edit("runtime/read/ReadIndexHandler", "if (takesLease) {", "if (true) {")),
+                    RAFT.edit("runtime/read/ReadIndexHandler", "if (takesLease && outcome", "if (outcome")),
             Mutant.of(
                     "s20-lease-outlives-its-configuration",
                     "A leader relies on a lease from voters that are no longer needed for a quorum.",

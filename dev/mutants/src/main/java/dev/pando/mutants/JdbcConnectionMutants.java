@@ -157,7 +157,7 @@ final class JdbcConnectionMutants {
             Mutant.of(
                     "jdbc-migration-lock-is-passed-on",
                     "A second connection's commit lets another instance run the migration.",
-                    JDBC.edit("internal/transaction/TransactionCore", "migration != null ? Afterwards.KEEP : ", "")),
+                    JDBC.edit("internal/transaction/TransactionCore", "migration != null || proofs > 0", "proofs > 0")),
             Mutant.of(
                     "jdbc-migration-loses-its-turn",
                     "A slow migration counts as stalled.",

@@ -285,7 +285,10 @@ final class RecordedSqlMutants {
             Mutant.of(
                     "transaction-sql-corruption-is-ignored",
                     "The results of a batch count although the store has failed.",
-                    SQLITE.edit("internal/transactional/RecordedDatabase", "link.links.requireIntact();", "")),
+                    SQLITE.edit(
+                            "internal/transactional/RecordedDatabase",
+                            "        link.links.requireIntact();\n    }",
+                            "    }")),
             Mutant.of(
                     "transaction-sql-import-renumbers-rows",
                     "An import changes row ids.",

@@ -105,9 +105,11 @@ public final class PostgresComparison {
 
     private void startPostgres(PostgresCluster servers, Instances application) throws IOException {
         List<String> addresses = LocalHost.freeAddresses(Instances.COUNT);
-        servers.start(addresses, delayed(addresses.get(0)));
+        String distantPrimary = delayed(addresses.get(0));
+        servers.start(addresses, distantPrimary);
         for (int i = 0; i < Instances.COUNT; i++) {
-            application.start("jdbc:postgresql://" + addresses.get(0) + "/postgres?user=postgres");
+            String primary = i == 0 ? addresses.get(0) : distantPrimary; // each instance shares a zone with one server
+            application.start("jdbc:postgresql://" + primary + "/postgres?user=postgres");
         }
         application.createTables();
         sides.add(application);
@@ -124,7 +126,7 @@ public final class PostgresComparison {
         sides.add(application);
     }
 
-    /** Returns the address at which other servers reach one. */
+    /** Returns the address at which other zones reach a server. */
     private String delayed(String address) throws IOException {
         if (DELAY.isZero()) {
             return address;

@@ -42,7 +42,7 @@ final class DriverStoreTest {
 
     private DriverStore store;
 
-    private record Leader(Path directory, int protocolLevel) implements MachineContext, Attempt {
+    record Leader(Path directory, int protocolLevel) implements MachineContext, Attempt {
         @Override
         public Optional<String> group() {
             return Optional.empty();
@@ -72,7 +72,7 @@ final class DriverStoreTest {
         public void checkLimits(long changeBytes) {}
     }
 
-    private static final class Borrower implements Drafter {
+    static final class Borrower implements Drafter {
         boolean isDropped;
 
         @Override

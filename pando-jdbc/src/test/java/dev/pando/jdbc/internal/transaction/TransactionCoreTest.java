@@ -10,6 +10,7 @@ import dev.pando.jdbc.internal.store.Chain;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.Head;
 import dev.pando.jdbc.internal.store.PendingCommit.Decision;
+import dev.pando.jdbc.internal.store.WriteLock;
 import dev.pando.jdbc.internal.transaction.Caller.Stop;
 import dev.pando.jdbc.internal.transaction.MemberView.Health;
 import dev.pando.jdbc.internal.transaction.TrackedTransaction.Freshness;
@@ -61,6 +62,60 @@ final class TransactionCoreTest {
         assertThat(member.inFlight).isEmpty();
         member.pass(1);
         assertThat(member.commandsInFlight()).containsExactly(DriverService.Unlock.class);
+    }
+
+    /** Returns a transaction that has read under the kept lock, and whose barrier is in flight. */
+    private TrackedTransaction provingReader() {
+        keepLock();
+        TrackedTransaction reader = member.begin(caller("a", 0));
+        assertThat(member.core.beginProof(reader)).isTrue();
+        member.run(() -> member.core.finish(reader, caller("a", 0)));
+        return reader;
+    }
+
+    @Test
+    void barrierProvesReadsAlthoughTheSameMemberHasWrittenSince() {
+        TrackedTransaction reader = provingReader();
+        Head seen = member.head;
+        assertThat(member.inFlight).isEmpty();
+
+        member.commit(member.writer("b"));
+        member.respond();
+
+        assertThat(member.core.endProof(reader, seen)).isTrue();
+    }
+
+    @Test
+    void barrierProvesNothingAfterAnotherMemberHasWritten() {
+        TrackedTransaction reader = provingReader();
+        Head seen = member.head;
+
+        member.pass(1);
+        member.otherWrites();
+        member.lock = member.lock.requestedBy(new WriteLock.Request(ScriptedMember.OWNER, LEASE_MS), HOUR_MS);
+
+        assertThat(member.core.endProof(reader, seen)).isFalse();
+    }
+
+    @Test
+    void lockPassesOnOnlyAfterTheBarrier() {
+        TrackedTransaction reader = provingReader();
+
+        member.otherRequests();
+        assertThat(member.inFlight).isEmpty();
+
+        member.run(() -> member.core.endProof(reader, member.head));
+        assertThat(member.commandsInFlight()).containsExactly(DriverService.Unlock.class);
+    }
+
+    @Test
+    void readerBeginsNoBarrierWhileAnotherMemberWaits() {
+        keepLock();
+        TrackedTransaction reader = member.begin(caller("a", 0));
+
+        member.otherRequests();
+
+        assertThat(member.core.beginProof(reader)).isFalse();
     }
 
     @Test
