@@ -14,6 +14,9 @@ import dev.pando.core.message.Message.Synced;
  * If the announced entries do not commit, as on full disks, the leader asks those followers how far they have synced.
  */
 final class Announcements {
+    /** Reads would wait while more data than this crosses the network, and its writer would gain little. */
+    private static final long MAX_INFLIGHT_BYTES = 64 << 10;
+
     private final MemberState state;
     private final RaftLog log;
 
@@ -57,6 +60,7 @@ final class Announcements {
         long knownIndex = Math.max(log.commitIndex(), follower.announcedIndex);
         return Math.min(follower.awaitedIndex, syncedAndSentIndex(follower)) > knownIndex
                 && follower.isPipeline
+                && follower.inflight.bytes() <= MAX_INFLIGHT_BYTES
                 && formsQuorum(follower);
     }
 
@@ -77,7 +81,8 @@ final class Announcements {
     long highestIndexBefore(LeaderState leader, long round) {
         long highest = 0;
         for (Progress follower : leader.followers.values()) {
-            long syncedIndex = follower.reportedRound >= round ? follower.reportedIndex : Long.MAX_VALUE;
+            boolean hasReported = follower.reportedRound >= round && !follower.isLacking;
+            long syncedIndex = hasReported ? follower.reportedIndex : Long.MAX_VALUE;
             highest = Math.max(highest, Math.min(follower.announcedIndex, syncedIndex));
         }
         return highest;

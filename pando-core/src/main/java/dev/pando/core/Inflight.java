@@ -21,6 +21,10 @@ final class Inflight extends ByValue {
         return copy;
     }
 
+    long bytes() {
+        return bytes;
+    }
+
     /** Returns whether another request may be sent. That request may exceed the byte limit. */
     boolean hasCapacity(CoreOptions options) {
         return requests.size() < options.maxInflightMessages() && bytes < options.maxInflightBytes();

@@ -100,6 +100,29 @@ final class AnnouncementsTest {
     }
 
     @Test
+    void reportOfAFollowerThatHasLostEntriesDoesNotEndTheWait() {
+        Member leader = announcingToB();
+        leader.core.step(new Event.ConfirmedRead(5));
+        leader.receive(Fixture.rejected(B, A, 2, 2, 1, 1));
+        leader.tick(1);
+        leader.drain();
+        leader.receive(new AppendResponse(B, A, 2, false, 2, 1, 1, 9));
+        assertThat(leader.drain().messages()).contains(new Message.Lacking(A, B, 2, 2));
+
+        leader.receive(new Synced(B, A, 2, 1, 9));
+
+        assertThat(leader.drain().outcomes()).isEmpty();
+    }
+
+    @Test
+    void entryBehindMuchDataIsNotAnnounced() {
+        Member leader = Member.leading(A, B, C);
+        leader.propose("x".repeat(100_000));
+
+        assertThat(appendFor(leader, B)).isEmpty();
+    }
+
+    @Test
     void followerCommitsWhatIsOnBothDisks() {
         Member follower = Member.following(A, B, C);
         follower.receive(append(B, A, 2, 1, 1, 1, data(2, 2), data(3, 2)));

@@ -115,11 +115,17 @@ final class FastPathsTest {
         return seen;
     }
 
-    private static String outcome(PreparedStatement insert) {
+    private static String keyOf(Statement insert) throws SQLException {
+        try (ResultSet key = insert.getGeneratedKeys()) {
+            return Sql.text(key);
+        }
+    }
+
+    private static String outcome(PreparedStatement insert) throws SQLException {
         try {
-            return insert.executeUpdate() + " rows, key " + Sql.text(insert.getGeneratedKeys());
+            return insert.executeUpdate() + " rows, key " + keyOf(insert);
         } catch (SQLException e) {
-            return "error " + e.getErrorCode();
+            return "error " + e.getErrorCode() + ", key " + keyOf(insert);
         }
     }
 

@@ -39,7 +39,7 @@ final class BackupSnapshot {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         CompletableFuture<?> unused = ended.thenRun(() -> node.loop().execute(then));
         node.loop().schedule(TIMEOUT_NANOS, () -> giveUp(ended));
-        takeOnceApplied(runner, node.commitIndex(), ended);
+        takeOnceApplied(runner, node.core().possiblyCommittedIndex(), ended);
     }
 
     private boolean canTake(StateMachineRunner runner) {

@@ -89,17 +89,18 @@ public final class ClosingSnapshot {
             node.loop().schedule(POLL_NANOS, () -> awaitConfirmation(runner, done));
             return;
         }
-        boolean wasLeader = node.isLeader();
+        long leadersIndex = node.isLeader() ? node.core().possiblyCommittedIndex() : 0;
         lifecycle.transferLeadership(() -> {
             startNanos = node.loop().nanoTime() - waitedNanos; // the transfer has its own timeout
-            catchUp(runner, wasLeader, done);
+            catchUp(runner, leadersIndex, done);
         });
     }
 
-    private void catchUp(StateMachineRunner runner, boolean knowsCommitIndex, CompletableFuture<Void> done) {
+    /** @param leadersIndex what this member knew as the leader to cover all commits; 0 if it was a follower */
+    private void catchUp(StateMachineRunner runner, long leadersIndex, CompletableFuture<Void> done) {
         CompletableFuture<Long> readIndex = new CompletableFuture<>();
-        if (knowsCommitIndex || !node.core().canCommit()) {
-            readIndex.complete(0L);
+        if (leadersIndex > 0 || !node.core().canCommit()) {
+            readIndex.complete(leadersIndex);
         } else {
             Packet request =
                     new Packet.ReadIndex(node.nextRequestId(), /* leaseSuffices= */ false, /* forwarded= */ false);

@@ -109,7 +109,7 @@ public final class CompactionRequests {
     private void discard(long upTo, int attempts, CompletableFuture<Compaction> result) {
         if (upTo <= node.appliedIndex()) {
             compactor.discard(upTo, then(result, () -> deleteCovered(upTo, result)));
-        } else if (attempts == 0 || node.isStopped() || (node.isLeader() && node.hasAppliedOwnTerm())) {
+        } else if (attempts == 0 || node.isStopped() || isKnownToBeUncommitted(upTo)) {
             reject(
                     result,
                     "Cannot compact up to index " + upTo + ": this member's committed entries end at "
@@ -120,6 +120,12 @@ public final class CompactionRequests {
                             2 * node.config().electionTimeoutNanos() / ATTEMPTS,
                             () -> discard(upTo, attempts - 1, result));
         }
+    }
+
+    private boolean isKnownToBeUncommitted(long index) {
+        return node.isLeader()
+                && node.hasAppliedOwnTerm()
+                && index > node.core().possiblyCommittedIndex();
     }
 
     /** Seals the active segment first, because a small or idle log has no other. */

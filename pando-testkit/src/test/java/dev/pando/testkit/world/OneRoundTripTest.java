@@ -2,6 +2,7 @@ package dev.pando.testkit.world;
 
 import static dev.pando.testkit.world.SimulatedCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.pando.Consistency;
 import dev.pando.Raft;
@@ -30,6 +31,11 @@ final class OneRoundTripTest {
 
     /** Puts the members far apart, and opens the follower's session. */
     private void use(SimulatedCluster formed) {
+        separate(formed);
+        cluster.await(add(follower));
+    }
+
+    private void separate(SimulatedCluster formed) {
         cluster = formed;
         leader = cluster.leader();
         follower = cluster.othersThan(leader).get(0);
@@ -38,7 +44,6 @@ final class OneRoundTripTest {
             cluster.othersThan(from)
                     .forEach(to -> cluster.network().delays(from.host(), to.host(), ONE_WAY_NANOS, ONE_WAY_NANOS));
         }
-        cluster.await(add(follower));
     }
 
     private static RaftOptions withSum(RaftOptions options) {
@@ -73,6 +78,16 @@ final class OneRoundTripTest {
         use(cluster(3));
         assertRoundTrips(1);
         assertThat(member(leader).status().protocolLevel()).isEqualTo(ProtocolLevel.BASELINE);
+    }
+
+    @Test
+    void leaderCompactsUpToAnIndexThatOnlyTheFollowerKnowsToBeCommitted() {
+        separate(SimulatedCluster.of(3, 1));
+        long index =
+                cluster.await(SimulatedCluster.append(follower, "acknowledged")).index();
+        assertThat(member(leader).status().commitIndex()).isLessThan(index);
+
+        assertThatCode(() -> cluster.await(member(leader).compactAsync(index))).doesNotThrowAnyException();
     }
 
     @Test

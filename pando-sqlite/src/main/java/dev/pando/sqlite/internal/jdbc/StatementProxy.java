@@ -271,6 +271,9 @@ abstract class StatementProxy extends JdbcProxy<Statement> {
 
     final void clearResult() throws SQLException {
         updateCount = -1;
+        if (keys != null && keys.isClosed()) {
+            generatedKey = null; // otherwise a call that fails would leave the earlier key
+        }
         if (result != null) {
             result.discard();
             result = null;

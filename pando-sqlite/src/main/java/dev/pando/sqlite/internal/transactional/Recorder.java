@@ -191,7 +191,9 @@ final class Recorder extends QueryBackend {
         boolean isRepeated = bulk.repeats(sql);
         boolean isBulk = changes.isLarge() && bulk.skips(sql);
         boolean gainsWithoutSavepoint = engine.mayBuffer(sql) || ((isBulk || isRepeated) && !mayKeepRows(sql, facts));
-        boolean hasSavepoint = hasWrongKeys || hasReplayed || !gainsWithoutSavepoint || engine.pool.hasOpenResult();
+        // A replay may switch defer_foreign_keys off, and SQLite then forgets all violations so far.
+        boolean mustNotReplay = hasReplayed || isDeferring() || engine.pool.hasOpenResult();
+        boolean hasSavepoint = hasWrongKeys || mustNotReplay || !gainsWithoutSavepoint;
         WriteEngine.Purpose purpose = isBulk ? WriteEngine.Purpose.RECORD_UNCHECKED : WriteEngine.Purpose.RECORD;
         if (hasSavepoint) {
             engine.control("SAVEPOINT pando_statement");
