@@ -169,11 +169,16 @@ public final class LocalDefects {
         } else if (!hasDiverged) {
             onViolation.accept(
                     new Violation(HealthyOperations.NAME, "'local' halted on " + host + " without a defect"));
-        } else if (ResultsFiles.isChangedResult(halted) && Remedy.ofText(halted.remedy()) == Remedy.RESTART) {
+        } else if (ResultsFiles.isChangedResult(halted) && needsRestart(host, halted)) {
             host.kill();
             ResultsFiles.delete(host); // the defect has caused the recorded results
             cluster.start(host);
         }
+    }
+
+    /** As the halt's message says, a member that awaits a snapshot needs a restart too if no other member can lead. */
+    private boolean needsRestart(SimulatedMachine host, MachineStatus halted) {
+        return Remedy.ofText(halted.remedy()) == Remedy.RESTART || cluster.isOnlyFullVoter(host);
     }
 
     /**
