@@ -69,7 +69,7 @@ final class AnnouncementMutants {
                     "An acknowledgement of fewer entries ends a read's wait.",
                     CORE.edit(
                             "Announcements",
-                            "follower.reportedRound >= round ? follower.reportedIndex",
+                            "hasReported ? follower.reportedIndex",
                             "follower.acknowledgedRound >= round ? follower.matchIndex")),
             Mutant.of(
                     "announcement-blocks-reads-on-full-disks",

@@ -141,7 +141,7 @@ final class DriverMutants {
                     "A lagging member reads under a lock that has expired.",
                     JDBC.edit(
                             "internal/transaction/TransactionCore",
-                            "lock.state() == MemberLock.State.HELD && lock.isWithinLease(nowNanos)",
+                            "lock.state() == MemberLock.State.HELD && lock.isCertain(nowNanos)",
                             "lock.state() == MemberLock.State.HELD")),
             Mutant.of(
                     "driver-kept-lock-needs-no-proof",

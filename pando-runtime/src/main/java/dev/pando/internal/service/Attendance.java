@@ -13,12 +13,18 @@ import java.util.stream.Collectors;
  *     the leader. Unlike {@code members}, it never has the old address of a member that has just moved
  */
 public record Attendance(Map<String, Presence> members, Set<String> responsiveFullMembers) {
+    /**
+     * How long a leader sees a member down before it counts as {@link Presence#GONE}. Behind a firewall that rejects
+     * connections, the member still runs, and may act on the leader's last response for less than this time.
+     */
+    public static final long GONE_AFTER_MS = 300;
+
     public enum Presence {
         /** The member is connected, and has responded within the last election timeout. */
         RESPONSIVE,
         /** The member may be paused, slow or cut off, or its host may have vanished. */
         UNRESPONSIVE,
-        /** The member's connections have closed and its address rejects new ones, or no member has the address. */
+        /** The member's connections have closed and its address has rejected new ones for a while, or no member has the address. */
         GONE
     }
 

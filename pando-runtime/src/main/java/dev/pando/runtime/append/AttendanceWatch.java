@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * differs from the one last used. If no state machine uses it, no change is reported. Runs on the node's loop.
  */
 final class AttendanceWatch {
+    private static final long GONE_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(Attendance.GONE_AFTER_MS);
+
     private final NodeContext node;
     private final PeerConnections peers;
 
@@ -26,12 +29,18 @@ final class AttendanceWatch {
     /** The last term in which a batch has used the attendance. */
     private long usedTerm;
 
+    /** When this leader has first seen each member down that still is. Valid for the {@link #observedTerm}. */
+    private final Map<MemberId, Long> downSinceNanos = new HashMap<>();
+
+    private long observedTerm;
+
     AttendanceWatch(NodeContext node, PeerConnections peers) {
         this.node = node;
         this.peers = peers;
     }
 
     Attendance current() {
+        observeDownMembers();
         Map<String, Presence> members = new HashMap<>();
         Set<String> responsiveFullMembers = new HashSet<>();
         for (Server server : node.core().acquaintances()) {
@@ -48,13 +57,28 @@ final class AttendanceWatch {
         return new Attendance(members, responsiveFullMembers);
     }
 
+    /** Each term starts again, because an earlier leader may have reached a member that this one could not. */
+    private void observeDownMembers() {
+        if (observedTerm != node.term()) {
+            observedTerm = node.term();
+            downSinceNanos.clear();
+        }
+        downSinceNanos.keySet().removeIf(member -> !peers.isDown(member));
+        for (Server server : node.core().acquaintances()) {
+            if (peers.isDown(server.id())) {
+                downSinceNanos.putIfAbsent(server.id(), node.loop().nanoTime());
+            }
+        }
+    }
+
     /** A member that has moved, or that replaces another one, may share its address with a member that is gone. */
     private static Presence morePresent(Presence one, Presence other) {
         return one == Presence.RESPONSIVE || other == Presence.GONE ? one : other;
     }
 
     private Presence presenceOf(MemberId member) {
-        if (peers.isDown(member)) {
+        Long sinceNanos = downSinceNanos.get(member);
+        if (sinceNanos != null && node.loop().nanoTime() - sinceNanos >= GONE_AFTER_NANOS) {
             return Presence.GONE;
         }
         // A new leader counts every member as responsive for its first election timeout.

@@ -57,10 +57,20 @@ final class AttendanceTest extends EvaluationScenario {
     }
 
     @Test
+    void memberBehindARejectingFirewallIsGoneOnlyAfterADelay() {
+        cluster.resetConnections(leader, List.of(second));
+
+        cluster.runFor(Attendance.GONE_AFTER_MS);
+        assertThat(history(second)).doesNotContain(GONE);
+
+        awaitPresence(second, GONE, 200);
+    }
+
+    @Test
     void killedLeaderIsGoneForItsSuccessor() {
         leader.kill();
 
-        awaitPresence(leader, GONE, 500);
+        awaitPresence(leader, GONE, Attendance.GONE_AFTER_MS + 500);
         assertThat(history(third)).containsOnly(RESPONSIVE);
     }
 
@@ -73,14 +83,15 @@ final class AttendanceTest extends EvaluationScenario {
     }
 
     @Test
-    void newLeaderFindsAtOnceThatAMemberIsStillGone() {
+    void newLeaderFindsWithoutBackOffThatAMemberIsStillGone() {
         third.kill();
         cluster.runFor(10_000);
         for (SimulatedMachine next : List.of(second, leader, second, leader)) {
             cluster.await(transfer(cluster.leader(), next));
             cluster.await(submit(next, "command"));
 
-            awaitPresence(third, GONE, 100);
+            assertThat(latest(third.address())).isNotEqualTo(GONE);
+            awaitPresence(third, GONE, Attendance.GONE_AFTER_MS + 150);
         }
     }
 

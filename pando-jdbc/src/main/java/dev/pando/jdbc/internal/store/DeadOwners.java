@@ -12,6 +12,7 @@ import java.util.List;
  * dead. A waiter loses just its place in the queue, so it is removed if it is unresponsive when it gets the lock.
  *
  * <p>A firewall that rejects the holder's connections makes the holder look dead, so the lock moves on then too.
+ * The holder has stopped trusting the lock by then: see {@link Attendance#GONE_AFTER_MS}.
  */
 public final class DeadOwners {
     private DeadOwners() {}

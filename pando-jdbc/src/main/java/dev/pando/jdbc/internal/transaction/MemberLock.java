@@ -2,12 +2,14 @@ package dev.pando.jdbc.internal.transaction;
 
 import static dev.pando.jdbc.internal.transaction.Caller.NEVER;
 
+import dev.pando.internal.service.Attendance;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.DriverService.Afterwards;
 import dev.pando.jdbc.internal.store.PendingCommit;
 import dev.pando.jdbc.internal.store.WriteLock;
 import dev.pando.jdbc.internal.transaction.Commands.Sent;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Requests, renews and releases the replicated {@link WriteLock} for this member, and tracks its <i>place</i> in the
@@ -25,6 +27,9 @@ final class MemberLock {
 
     /** A member that is paused or cut off must not lose a migration's lock. If it crashes, the leader notices that. */
     private static final int LEASES_OF_MIGRATION = 60;
+
+    /** A leader takes the lock early from a member that seems dead. The rest of that delay is a margin for the clocks. */
+    private static final long RECENT_NANOS = TimeUnit.MILLISECONDS.toNanos(Attendance.GONE_AFTER_MS) * 5 / 6;
 
     enum State {
         /** The member is not in the queue, once the leader has received all its commands. */
@@ -51,8 +56,9 @@ final class MemberLock {
     private long placeCommand;
     /** The number of the latest command by which the leader has confirmed that place. */
     private long confirmedCommand;
-    /** Until when no other member can take the lock, by the commands that the leader has confirmed. */
-    private long certainUntilNanos;
+    /** When that command was sent; null before the first. */
+    private @Nullable Long confirmedSentNanos;
+
     /** When the latest command was sent that renews the lease. */
     private long renewedNanos;
 
@@ -80,9 +86,18 @@ final class MemberLock {
         return state == State.HELD && confirmedCommand >= command;
     }
 
-    /** Returns whether, by this member's clock, no other one can have taken the lock. */
+    /** Returns whether the lease has not expired. The leader counts it from a later moment, and half is a margin. */
     boolean isWithinLease(long nowNanos) {
-        return nowNanos < certainUntilNanos;
+        return isConfirmedWithin(leaseNanos / 2, nowNanos);
+    }
+
+    /** Returns whether, by this member's clock, no other one can have the lock, even if this one is cut off. */
+    boolean isCertain(long nowNanos) {
+        return isConfirmedWithin(Math.min(leaseNanos / 2, RECENT_NANOS), nowNanos);
+    }
+
+    private boolean isConfirmedWithin(long nanos, long nowNanos) {
+        return confirmedSentNanos != null && nowNanos - confirmedSentNanos < nanos;
     }
 
     /** Returns whether the applied lock names this member, whatever commands are in flight. */
@@ -193,8 +208,7 @@ final class MemberLock {
             return;
         }
         confirmedCommand = sent.number();
-        // The leader counts a lease from a later moment than the sending. Half of it is a margin for the clocks.
-        certainUntilNanos = sent.sentNanos() + leaseNanos / 2;
+        confirmedSentNanos = sent.sentNanos();
         retryNanos = nowNanos + Math.min(holderNanos, leaseNanos); // the next holder may have a shorter lease
         if (state != State.HELD) {
             state = State.QUEUED; // until the applied lock shows more

@@ -415,7 +415,7 @@ public final class TransactionCore {
         if (locking.need == Need.GRANT || view.health() != Health.SERVING) {
             return null;
         }
-        if (lock.state() == MemberLock.State.HELD && lock.isWithinLease(nowNanos)) {
+        if (lock.state() == MemberLock.State.HELD && lock.isCertain(nowNanos)) {
             return Freshness.CLOCK;
         }
         boolean mayGuess = locking.need == Need.LOCK_OR_GUESS && migration == null && !lock.isWantedByOthers();

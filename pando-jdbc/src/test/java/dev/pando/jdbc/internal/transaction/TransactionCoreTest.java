@@ -6,6 +6,7 @@ import static dev.pando.jdbc.internal.transaction.ScriptedMember.OWNER;
 import static dev.pando.jdbc.internal.transaction.ScriptedMember.caller;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.internal.service.Attendance;
 import dev.pando.jdbc.internal.store.Chain;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.Head;
@@ -116,6 +117,19 @@ final class TransactionCoreTest {
         member.otherRequests();
 
         assertThat(member.core.beginProof(reader)).isFalse();
+    }
+
+    /** A leader that cannot reach the member may then have passed the lock on. */
+    @Test
+    void keptLockIsNotTrustedOnceTheMemberCouldCountAsGone() {
+        keepLock();
+        member.pass(Attendance.GONE_AFTER_MS);
+
+        TrackedTransaction next = member.begin(caller("a", 0));
+
+        assertThat(next.state()).isEqualTo(State.LOCKING);
+        member.respond();
+        assertThat(next.freshness()).isEqualTo(Freshness.PROVEN);
     }
 
     @Test
