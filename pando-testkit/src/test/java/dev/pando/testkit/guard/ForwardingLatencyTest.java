@@ -3,12 +3,11 @@ package dev.pando.testkit.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.testkit.guard.CountedCluster.Route;
-import dev.pando.testkit.guard.CountedCluster.Timing;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks, on virtual time, that the leader does not delay a commit index that a forwarding follower waits for. */
+/** Checks, on virtual time, that a follower of three voters commits as soon as the leader would. */
 @Tag("slow")
 final class ForwardingLatencyTest {
     @ParameterizedTest
@@ -18,9 +17,8 @@ final class ForwardingLatencyTest {
         "CLIENT_OF_FOLLOWER, CLIENT_OF_LEADER, 1",
         "CLIENT_OF_FOLLOWER, CLIENT_OF_LEADER, 8"
     })
-    void forwardingAddsOneRoundTrip(Route forwarded, Route direct, int commands) {
-        assertThat(burstNanos(forwarded, commands) - burstNanos(direct, commands))
-                .isEqualTo(2 * Timing.LOCAL.networkNanos());
+    void forwardingAddsNoTime(Route forwarded, Route direct, int commands) {
+        assertThat(burstNanos(forwarded, commands)).isEqualTo(burstNanos(direct, commands));
     }
 
     private static long burstNanos(Route route, int commands) {

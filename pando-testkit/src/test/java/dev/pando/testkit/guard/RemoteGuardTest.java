@@ -11,9 +11,9 @@ final class RemoteGuardTest {
     void costOfAClientsCommandsMatchesTheTable() {
         GuardTest.assertCosts(Route.CLIENT_OF_LEADER, """
                 in flight     syncs    writes   disk KB   packets   wire KB     tasks  wake-ups   heap KB
-                        1    3000.0    6000.0   13654.4   10115.0    1873.8   21237.0    7122.0   28699.0
-                       16     187.9     375.6    1690.0     385.1     936.8    1207.7     571.4    5122.9
-                      256      13.7      26.6     953.9      28.9     883.2      89.1      40.4    3714.1
+                        1    3000.0    6000.5   13654.4   10115.0    1873.8   21237.0    7122.0   29474.0
+                       16     187.9     375.7    1694.4     385.1     936.8    1207.7     571.4    4885.2
+                      256      13.7      26.6     953.9      28.9     883.2      89.1      40.4    3393.9
                 """);
     }
 
@@ -21,9 +21,9 @@ final class RemoteGuardTest {
     void costOfAFollowersCommandsMatchesTheTable() {
         GuardTest.assertCosts(Route.FOLLOWER, """
                 in flight     syncs    writes   disk KB   packets   wire KB     tasks  wake-ups   heap KB
-                        1    3000.0    6000.0   13638.0    9113.0    1823.7   22228.5    7115.0   26498.1
-                       16     187.9     375.7    1690.0     447.3     940.0    1394.4     570.8    4794.0
-                      256      23.8      43.9     996.0      56.8     880.7     172.7      57.2    3458.4
+                        1    3000.0    6000.5   13642.7    8097.5    1738.8   21697.5    7598.0   27069.0
+                       16     187.9     375.8    1694.6     384.4     937.9    1300.1     539.5    4565.9
+                      256      12.4      24.7     948.5      30.2     878.5      92.9      37.8    3079.2
                 """);
     }
 
@@ -31,8 +31,8 @@ final class RemoteGuardTest {
     void costOfAClientsForwardedCommandsMatchesTheTable() {
         GuardTest.assertCosts(Route.CLIENT_OF_FOLLOWER, """
                 in flight     syncs    writes   disk KB   packets   wire KB     tasks  wake-ups   heap KB
-                       16     187.9     375.7    1690.0     573.3    1208.5    1397.4     572.9    5817.8
-                      256      24.2      44.6     997.1      73.7    1146.6     179.8      62.1    4318.4
+                       16     187.9     375.8    1694.3     510.4    1204.5    1333.0     571.4    5563.3
+                      256      13.3      26.4     952.3      40.7    1144.1      99.6      40.0    3940.6
                 """);
     }
 }

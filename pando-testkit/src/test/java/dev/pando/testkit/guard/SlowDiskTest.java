@@ -46,10 +46,10 @@ final class SlowDiskTest {
     }
 
     @Test
-    void callersAtADistantFollowerWaitOnlyForTheNetworkAndOneFsync() {
+    void callersAtADistantFollowerWaitOnlyForOneRoundTripAndOneFsync() {
         Timing distant = new Timing(SYNC_NANOS, 2 * SYNC_NANOS, 50_000);
 
-        assertThat(syncsPerCommand(start(Route.FOLLOWER, distant), 16)).isBetween(9.0, 9.1);
+        assertThat(syncsPerCommand(start(Route.FOLLOWER, distant), 16)).isBetween(5.0, 5.3);
     }
 
     /** Without any holding, a command waits for at most the fsync in progress and its own. */
