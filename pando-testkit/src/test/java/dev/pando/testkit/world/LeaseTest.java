@@ -21,8 +21,12 @@ final class LeaseTest {
     private static final long MILLI = 1_000_000;
 
     private static SimulatedCluster cluster(long seed) {
+        return cluster(3, seed);
+    }
+
+    private static SimulatedCluster cluster(int voters, long seed) {
         return SimulatedCluster.of(
-                3,
+                voters,
                 seed,
                 Raft.options()
                         .segmentBytes(256 << 10)
@@ -71,7 +75,7 @@ final class LeaseTest {
 
     @Test
     void followerReadsUseTheLeadersLeaseWithoutWaitingForRenewals() {
-        SimulatedCluster cluster = cluster(2);
+        SimulatedCluster cluster = cluster(5, 2); // with three voters, the request itself confirms the leadership
         SimulatedMachine follower = cluster.othersThan(cluster.leader()).get(0);
         cluster.await(read(follower, Consistency.LEASE));
         for (int i = 1; i <= 100; i++) {

@@ -49,7 +49,7 @@ final class RollingEntryLimitTest {
 
         cluster.await(member(raised).log().appendAsync(new byte[HIGH]));
 
-        assertThat(cluster.readAll(leader))
+        assertThat(cluster.readAll(raised))
                 .last()
                 .satisfies(entry -> assertThat(entry.payload()).hasSize(HIGH));
         assertThatThrownBy(() -> member(leader).log().appendAsync(new byte[LOW + 1]))

@@ -62,6 +62,8 @@ final class SessionOwnershipTest {
 
     private void assertAppends(SimulatedMachine machine, String text) {
         Appended where = cluster.await(SimulatedCluster.append(machine, text));
+        cluster.runUntil(
+                () -> SimulatedCluster.member(leader).status().appliedIndex() >= where.index(), 1_000, "the commit");
         assertThat(cluster.readAll(leader).get((int) where.index() - 1).payload())
                 .asString(UTF_8)
                 .isEqualTo(text);
