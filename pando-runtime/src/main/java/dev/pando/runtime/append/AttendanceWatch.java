@@ -29,7 +29,7 @@ final class AttendanceWatch {
     /** The last term in which a batch has used the attendance. */
     private long usedTerm;
 
-    /** When this leader has first seen each member down that still is. Valid for the {@link #observedTerm}. */
+    /** For each member that is down, when this leader first saw that in the {@link #observedTerm}. */
     private final Map<MemberId, Long> downSinceNanos = new HashMap<>();
 
     private long observedTerm;
@@ -57,7 +57,7 @@ final class AttendanceWatch {
         return new Attendance(members, responsiveFullMembers);
     }
 
-    /** Each term starts again, because an earlier leader may have reached a member that this one could not. */
+    /** The delay restarts in each term, because an earlier leader may have reached a member that this one cannot. */
     private void observeDownMembers() {
         if (observedTerm != node.term()) {
             observedTerm = node.term();

@@ -96,7 +96,7 @@ public final class ClosingSnapshot {
         });
     }
 
-    /** @param leadersIndex what this member knew as the leader to cover all commits; 0 if it was a follower */
+    /** @param leadersIndex the highest possibly committed index when this member was the leader; 0 if it was not */
     private void catchUp(StateMachineRunner runner, long leadersIndex, CompletableFuture<Void> done) {
         CompletableFuture<Long> readIndex = new CompletableFuture<>();
         if (leadersIndex > 0 || !node.core().canCommit()) {

@@ -28,7 +28,7 @@ final class MemberLock {
     /** A member that is paused or cut off must not lose a migration's lock. If it crashes, the leader notices that. */
     private static final int LEASES_OF_MIGRATION = 60;
 
-    /** A leader takes the lock early from a member that seems dead. The rest of that delay is a margin for the clocks. */
+    /** How long the member trusts a confirmation: less than a leader waits before it takes a dead member's lock. */
     private static final long RECENT_NANOS = TimeUnit.MILLISECONDS.toNanos(Attendance.GONE_AFTER_MS) * 5 / 6;
 
     enum State {
