@@ -15,6 +15,7 @@ module dev.pando {
     exports dev.pando.json;
     exports dev.pando.access to
             dev.pando.http,
+            dev.pando.jdbc,
             dev.pando.testkit;
     exports dev.pando.backup to
             dev.pando.jdbc,
@@ -62,6 +63,7 @@ module dev.pando {
             dev.pando.testkit;
     exports dev.pando.internal.limit to
             dev.pando.http,
+            dev.pando.jdbc,
             dev.pando.service,
             dev.pando.sqlite,
             dev.pando.testkit;

@@ -30,7 +30,7 @@ final class RandomCalls {
     private final SplittableRandom random;
     private final RandomSql sql;
 
-    /** Where the copies of the database go. */
+    /** Where the copies of the database go; null to make none, as a client cannot. */
     private final Path directory;
 
     RandomCalls(int seed, Path directory) {
@@ -86,6 +86,9 @@ final class RandomCalls {
     }
 
     private void copy(Connection db, String template) {
+        if (directory == null) {
+            return;
+        }
         Path file = directory.resolve("copy-" + outcomes.size() + ".db");
         note(template, () -> {
             try (Statement statement = db.createStatement()) {

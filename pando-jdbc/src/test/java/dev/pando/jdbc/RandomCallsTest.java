@@ -2,6 +2,8 @@ package dev.pando.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pando.Member;
+import dev.pando.Raft;
 import dev.pando.jdbc.internal.store.DeclaredExtensions;
 import dev.pando.testsupport.Sweep;
 import java.io.IOException;
@@ -39,7 +41,9 @@ final class RandomCallsTest {
         /** Both connections have the same database. */
         SHARED_MEMORY,
         /** Each connection has its own database. */
-        PRIVATE_MEMORY;
+        PRIVATE_MEMORY,
+        /** On the disk of a member, which the connections reach as clients. */
+        MEMBER;
 
         static Location of(int seed) {
             return switch (seed % 5) {
@@ -52,7 +56,7 @@ final class RandomCallsTest {
         /** Returns what follows the driver's prefix in a URL, up to further parameters. */
         String in(Path directory, int seed) {
             return switch (this) {
-                case DISK -> directory.resolve("data") + "?journal_mode=WAL&";
+                case DISK, MEMBER -> directory.resolve("data") + "?journal_mode=WAL&";
                 case SHARED_MEMORY -> "file:random" + seed + "?mode=memory&cache=shared&";
                 case PRIVATE_MEMORY -> ":memory:?";
             };
@@ -77,9 +81,19 @@ final class RandomCallsTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void resultsMetadataAndErrorsEqualThoseOfThePlainDriver(int seed) throws SQLException, IOException {
-        List<String> expected = outcomesOf("sqlite", seed);
-        List<String> actual = outcomesOf("pando", seed);
+        Location location = Location.of(seed);
 
+        assertEqual(outcomesOf("pando", seed, location, true), outcomesOf("sqlite", seed, location, true));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void resultsMetadataAndErrorsOfAClientEqualThoseOfThePlainDriver(int seed) throws SQLException, IOException {
+        assertEqual(
+                outcomesOf("pando", seed, Location.MEMBER, false), outcomesOf("sqlite", seed, Location.DISK, false));
+    }
+
+    private static void assertEqual(List<String> actual, List<String> expected) {
         for (int i = 0; i < expected.size(); i++) {
             assertThat(actual.get(i))
                     .as("after%n%s%n", String.join("\n", expected.subList(Math.max(0, i - CONTEXT_CALLS), i)))
@@ -87,27 +101,33 @@ final class RandomCallsTest {
         }
     }
 
-    private List<String> outcomesOf(String driver, int seed) throws SQLException, IOException {
+    private List<String> outcomesOf(String driver, int seed, Location location, boolean copies)
+            throws SQLException, IOException {
         Path directory = Files.createDirectory(dir.resolve(driver));
-        Location location = Location.of(seed);
-        String url = "jdbc:" + driver + ":" + location.in(directory, seed) + "busy_timeout=30000";
-        url += seed % 2 == 0 ? "&foreign_keys=true&date_class=TEXT" : "&foreign_keys=false";
+        String ownUrl = "jdbc:" + driver + ":" + location.in(directory, seed) + "busy_timeout=30000";
+        ownUrl += seed % 2 == 0 ? "&foreign_keys=true&date_class=TEXT" : "&foreign_keys=false";
+        String url = ownUrl;
+        if (location == Location.MEMBER) {
+            Member member = PandoDriver.start(ownUrl + "&listen=127.0.0.1:0&found=true", Raft.options());
+            url = "jdbc:pando://" + member.self().address() + "?busy_timeout=30000"; // it inherits the other settings
+        }
         url += seed % 4 < 2 ? "&transaction_mode=DEFERRED" : "";
-        RandomCalls calls = new RandomCalls(seed, directory);
+        boolean isOnDisk = location == Location.DISK || location == Location.MEMBER;
+        RandomCalls calls = new RandomCalls(seed, copies ? directory : null);
         try (Connection first = connect(url);
                 Connection second = connect(url)) {
             first.createStatement().executeUpdate(RandomSql.SCHEMA);
             if (location == Location.PRIVATE_MEMORY) {
                 second.createStatement().executeUpdate(RandomSql.SCHEMA);
             }
-            if (location == Location.DISK) {
+            if (isOnDisk) {
                 playOnDisk(calls, first, second, url);
             } else {
                 playInMemory(calls, first, second);
             }
         } finally {
-            if (driver.equals("pando") && location == Location.DISK) {
-                PandoDriver.stop(url);
+            if (driver.equals("pando") && isOnDisk) {
+                PandoDriver.stop(ownUrl);
             }
         }
         return calls.outcomes;

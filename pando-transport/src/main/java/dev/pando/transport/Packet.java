@@ -187,6 +187,37 @@ public sealed interface Packet {
     record ResultChunk(long session, long sequence, int totalBytes, int offset, byte[] bytes) implements Packet {}
 
     /**
+     * A frame of a JDBC client's session, in either direction. Only the JDBC driver interprets it. Needs a connection
+     * of protocol level 7.
+     *
+     * @param session chosen by the client, and unique on its connection
+     * @param number its meaning depends on the kind
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Sql(long session, Kind kind, long number, byte[] bytes) implements Packet {
+        /** The most bytes in one frame. */
+        public static final int MAX_BYTES = 32 << 10;
+
+        /** The position of a constant is its code on the wire. */
+        public enum Kind {
+            /** Begins a session. The member responds with {@link #CREDIT} or {@link #CLOSE}. */
+            OPEN,
+            /** Carries the next bytes of the requests or of the responses. */
+            DATA,
+            /** Allows the receiver to send a further number of bytes. */
+            CREDIT,
+            /** Cancels the call with this number. */
+            CANCEL,
+            /** Reports that the thread of the call with this number was interrupted. */
+            INTERRUPT,
+            /** Reports that the application is still working in its transaction. */
+            TOUCH,
+            /** Ends a session. The number classifies the reason, and the bytes state it in UTF-8. */
+            CLOSE
+        }
+    }
+
+    /**
      * Reports that the sender rejected a session's appends from {@code firstSequence} on. A nonzero
      * {@code firstSequence} is that of one {@link Append}, which gets at most one such rejection. Clients rely on this
      * to prove that a payload never entered the log.

@@ -77,6 +77,11 @@ final class SimulatedThreads implements DriverEnvironment {
         return thread;
     }
 
+    @Override
+    public void start(String name, Runnable task) {
+        Thread unused = start(task);
+    }
+
     /** Ends all threads. Called on the simulation's thread. */
     void kill() {
         isKilled = true;

@@ -37,6 +37,7 @@ import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.PendingCalls;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.service.AppliedBarrier;
+import dev.pando.internal.service.SqlPort;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.MemberLoops;
@@ -60,7 +61,7 @@ import org.jspecify.annotations.Nullable;
  * {@link LocalLog}, {@link LocalSync}, {@link LocalSessions}, {@link AdminCall} and {@link MemberCloser}. Called by any
  * thread.
  */
-public final class LocalMember implements Member, AccessControlled, AppliedBarrier, Dismissible {
+public final class LocalMember implements Member, AccessControlled, AppliedBarrier, SqlPort, Dismissible {
     /** Long enough for one failed leadership transfer and a second, successful one. */
     private static final int TRANSFER_ELECTION_TIMEOUTS = 6;
 
@@ -154,6 +155,11 @@ public final class LocalMember implements Member, AccessControlled, AppliedBarri
     @Override
     public AccessControl accessControl() {
         return access;
+    }
+
+    @Override
+    public void serveSql(SqlPort.Server server) {
+        components.sql.attach(server);
     }
 
     @Override

@@ -200,7 +200,8 @@ public final class ConnectionAcceptor implements Transport.Acceptor {
             ClientCaller remote = new ClientCaller(client, identity, isProbe(target, connection, hello));
             target.loop().execute(() -> router.clientOpened(remote, share));
             Receiver checked = (group, packet) -> router.receivedFromClient(remote, group, client.fromClient(packet));
-            return handler(target, caller, client, checked, () -> share.add(Resource.CHANNELS, -1));
+            ConnectionHandler onLoop = handler(target, caller, client, checked, () -> share.add(Resource.CHANNELS, -1));
+            return target.components().sql.before(onLoop, identity);
         }
         Runnable onClosed = caller.member() == null ? () -> {} : recordOptions(target, hello);
         target.loop().execute(() -> router.opened(caller, hello.address(), connection));

@@ -90,6 +90,7 @@ public final class NodeComponents {
 
     public final SoleVoterReads soleVoterReads = new SoleVoterReads();
     public final SessionTable sessions = new SessionTable();
+    public final SqlRouter sql = new SqlRouter();
     public final MachineRegistry registry;
     public final NodeMonitor monitor;
     public final EntryDispatcher dispatcher;

@@ -5,11 +5,14 @@ import dev.pando.transport.Packet;
 import java.io.IOException;
 import java.util.List;
 
-/** Encodes and decodes the frames that close a session or carry a large result: frame types 160 to 175. */
+/** Encodes and decodes the frames that close a session, carry a large result or serve SQL: frame types 160 to 175. */
 final class SessionFrames {
     static final List<FrameType<?>> TYPES = List.of(
             new FrameType<>(160, Packet.CloseSession.class, SessionFrames::write, SessionFrames::closeSession),
-            new FrameType<>(161, Packet.ResultChunk.class, SessionFrames::write, SessionFrames::resultChunk));
+            new FrameType<>(161, Packet.ResultChunk.class, SessionFrames::write, SessionFrames::resultChunk),
+            new FrameType<>(162, Packet.Sql.class, SessionFrames::write, SessionFrames::sql));
+
+    private static final Packet.Sql.Kind[] SQL_KINDS = Packet.Sql.Kind.values();
 
     /** The largest result that any cluster sends, and the byte that precedes it. */
     private static final int MAX_OUTCOME_BYTES = LogEntry.MAX_PAYLOAD_BYTES + Packet.QueryReply.MAX_BYTES + 1;
@@ -42,5 +45,24 @@ final class SessionFrames {
                     + MAX_OUTCOME_BYTES + " bytes.");
         }
         return chunk;
+    }
+
+    @SuppressWarnings("EnumOrdinal") // the enum declares its order to be the code
+    private static void write(Packet.Sql frame, Output out) throws IOException {
+        out.u64(frame.session());
+        out.u8(frame.kind().ordinal());
+        out.u64(frame.number());
+        out.blob(frame.bytes());
+    }
+
+    @SuppressWarnings("EnumOrdinal") // as above
+    private static Packet.Sql sql(Input in) throws WireFormatException {
+        Packet.Sql frame =
+                new Packet.Sql(in.i64(), in.constant(SQL_KINDS, Enum::ordinal, "SQL frame"), in.u63(), in.blob());
+        if (frame.bytes().length > Packet.Sql.MAX_BYTES) {
+            throw new WireFormatException(
+                    "A SQL frame has " + frame.bytes().length + " bytes; the limit is " + Packet.Sql.MAX_BYTES + ".");
+        }
+        return frame;
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Tracks the timeouts, cancellation and abort that can end a connection's running JDBC call. Each wait and each
  * running statement checks them. One thread makes a call at a time, and any thread may cancel or abort it.
  */
-final class CallLimits {
+public final class CallLimits {
     private final DriverEnvironment environment;
 
     private volatile Duration busyTimeout;
@@ -33,13 +33,21 @@ final class CallLimits {
     /** Null unless the running call waits. */
     private volatile @Nullable Thread waiter;
 
+    /** Identifies the client's thread that makes the running call; null on a connection of this process. */
+    private @Nullable Object clientThread;
+    /** Whether that thread was interrupted during the running call. */
+    private volatile boolean isClientInterrupted;
+
+    /** The longest text or blob that a query on a snapshot may handle; 0 for SQLite's own limit. */
+    private int maxValueBytes;
+
     /** Checks once whether the event that a thread waits for has happened. */
-    interface Poll {
+    public interface Poll {
         /** Returns for how long the thread may sleep, or 0 if the wait is over. */
         long run(Stop stop) throws SQLException;
     }
 
-    CallLimits(DriverEnvironment environment, Duration busyTimeout) {
+    public CallLimits(DriverEnvironment environment, Duration busyTimeout) {
         this.environment = environment;
         this.busyTimeout = busyTimeout;
     }
@@ -48,23 +56,42 @@ final class CallLimits {
         return Math.min(NEVER, TimeUnit.NANOSECONDS.convert(duration));
     }
 
-    Duration busyTimeout() {
+    public Duration busyTimeout() {
         return busyTimeout;
     }
 
-    void setBusyTimeout(Duration timeout) {
+    public void setBusyTimeout(Duration timeout) {
         busyTimeout = timeout;
     }
 
-    int networkTimeoutMs() {
+    public int networkTimeoutMs() {
         return networkTimeoutMs;
     }
 
-    void setNetworkTimeoutMs(int timeoutMs) {
+    public void setNetworkTimeoutMs(int timeoutMs) {
         networkTimeoutMs = timeoutMs;
     }
 
+    int maxValueBytes() {
+        return maxValueBytes;
+    }
+
+    public void limitValues(int maxBytes) {
+        maxValueBytes = maxBytes;
+    }
+
     // The running call
+
+    /** Called after {@link #beginCall} in a client's session. */
+    public void callFrom(Object thread) {
+        clientThread = thread;
+        isClientInterrupted = false;
+    }
+
+    /** Identifies the application's thread that makes the running call. */
+    Object callingThread() {
+        return clientThread != null ? clientThread : Thread.currentThread();
+    }
 
     /** @param continuesStatement whether the call reads a result, to which an earlier cancellation still applies */
     void beginCall(Object statement, boolean continuesStatement) {
@@ -81,19 +108,19 @@ final class CallLimits {
         return statement != null && statement.equals(running);
     }
 
-    int queryTimeoutSeconds() {
+    public int queryTimeoutSeconds() {
         return queryTimeoutSeconds;
     }
 
     /** @param seconds 0 for no limit */
-    void limitCall(int seconds) {
+    public void limitCall(int seconds) {
         queryTimeoutSeconds = seconds;
         queryEndNanos = seconds == 0 ? NEVER : environment.nowNanos() + TimeUnit.SECONDS.toNanos(seconds);
     }
 
     Caller caller() {
         long networkNanos = networkTimeoutMs == 0 ? NEVER : TimeUnit.MILLISECONDS.toNanos(networkTimeoutMs);
-        return new Caller(Thread.currentThread(), nanosOf(busyTimeout), queryEndNanos, networkNanos);
+        return new Caller(callingThread(), Thread.currentThread(), nanosOf(busyTimeout), queryEndNanos, networkNanos);
     }
 
     /** Returns the error with which the call must end now, or null. As on SQLite, an interrupt stops no statement. */
@@ -105,7 +132,7 @@ final class CallLimits {
         return hasTimedOut ? Errors.queryTimeout(queryTimeoutSeconds) : null;
     }
 
-    void requireNotStopped() throws SQLException {
+    public void requireNotStopped() throws SQLException {
         SQLException error = stopError();
         if (error != null) {
             throw error;
@@ -121,19 +148,19 @@ final class CallLimits {
     }
 
     /** Closes the connection, as JDBC demands after a network timeout, and returns the error for the running call. */
-    SQLException closeForNetworkTimeout() {
+    public SQLException closeForNetworkTimeout() {
         SQLException error = Errors.networkTimeout(networkTimeoutMs);
         closeFor(error);
         return error;
     }
 
-    SQLException cancellation() {
+    public SQLException cancellation() {
         SQLException cause = closedBy;
         return cause != null ? Errors.closed(cause) : Errors.cancelled();
     }
 
     /** Blocks until a wait is over. An interrupt is passed to the poll, and the thread keeps its interrupt status. */
-    void await(Poll poll) throws SQLException {
+    public void await(Poll poll) throws SQLException {
         boolean wasInterrupted = false;
         waiter = Thread.currentThread();
         try {
@@ -157,7 +184,7 @@ final class CallLimits {
         if (closedBy != null || isCancelled()) {
             return Stop.CANCELLED;
         }
-        return wasInterrupted ? Stop.INTERRUPTED : Stop.NONE;
+        return wasInterrupted || isClientInterrupted ? Stop.INTERRUPTED : Stop.NONE;
     }
 
     // Any thread
@@ -170,19 +197,26 @@ final class CallLimits {
         }
     }
 
+    /** Treats the running call as if its thread had been interrupted. */
+    public void interrupt() {
+        isClientInterrupted = true;
+        wake();
+    }
+
     /** Ends the running call and all later ones. The JDBC layer then closes the connection. */
-    void closeFor(SQLException cause) {
+    public void closeFor(SQLException cause) {
         if (closedBy == null) {
             closedBy = cause;
         }
         wake();
     }
 
-    @Nullable SQLException closedBy() {
+    public @Nullable SQLException closedBy() {
         return closedBy;
     }
 
-    private void wake() {
+    /** Makes a waiting call poll again. */
+    public void wake() {
         Thread waiting = waiter;
         if (waiting != null) {
             environment.unpark(waiting);

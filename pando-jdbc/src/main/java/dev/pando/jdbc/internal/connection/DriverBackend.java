@@ -9,10 +9,7 @@ import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.jdbc.Compiled;
 import dev.pando.sqlite.internal.jdbc.ParsedSql;
 import dev.pando.sqlite.internal.jdbc.Rows;
-import dev.pando.sqlite.internal.jdbc.StatementPool;
-import dev.pando.sqlite.internal.transactional.HandlerScope;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,19 +22,14 @@ import org.sqlite.core.Codes;
 import org.sqlite.core.DB;
 
 /**
- * Runs the statements of one connection, each in its {@link SqlTransaction}. The JDBC layer of {@code pando-sqlite} calls
- * it, one thread at a time.
- *
- * <p>A statement may run on a snapshot or on a draft, and a prepared one outlives both. What the application prepares is
- * therefore only a stand-in, on an empty database of the connection's own.
+ * Runs the statements of one connection on its member, each in its {@link SqlTransaction}. One thread uses it at a time.
+ * A client's session has no stand-ins, so it calls the methods that take a {@link ParsedSql}.
  */
-final class DriverBackend implements Backend {
+public final class DriverBackend extends StandInBackend {
     /** A query without these words reads no table. */
     private static final Pattern TABLE_ACCESS = Pattern.compile("(?i)\\b(FROM|IN)\\b");
 
     private final MemberDatabase database;
-    private final ConnectionOptions options;
-    private final CallLimits limits;
     private final ConnectionPragmas pragmas;
     private final ResultFiles files;
     private final TemporaryTables temporary;
@@ -48,7 +40,6 @@ final class DriverBackend implements Backend {
     private long changedRows;
     private long totalChanges;
 
-    private boolean isReadOnly;
     private boolean isInTransaction;
 
     /** Null until a statement needs it, and always in auto-commit mode. */
@@ -60,16 +51,12 @@ final class DriverBackend implements Backend {
     /** {@link #statements} before the latest statement, which may not be part of the transaction. */
     private int statementsBefore;
 
-    /** The number of writes that the running call has committed, as a batch or a script can. */
-    private int commitsInCall;
-
     /** Null unless {@link MemberDatabase#KEEP_LOCK} is set. */
     private @Nullable MigrationLock migration;
 
     DriverBackend(MemberDatabase database, ConnectionOptions options, Runnable onClose) {
+        super(options, new CallLimits(database.environment, options.busyTimeout()));
         this.database = database;
-        this.options = options;
-        this.limits = new CallLimits(database.environment, options.busyTimeout());
         OpenSnapshots snapshots = new OpenSnapshots(database, limits, this::shouldStopQuery);
         this.files = new ResultFiles(database.directory, limits);
         this.temporary = new TemporaryTables(database, limits, this::shouldStopQuery);
@@ -85,10 +72,22 @@ final class DriverBackend implements Backend {
 
     /** Called often while a statement runs on a snapshot. */
     private boolean shouldStopQuery() {
+        touch();
+        return limits.stopError() != null;
+    }
+
+    /** Keeps the open transaction's lock for a further lease. */
+    public void touch() {
         if (transaction != null) {
             transaction.touch();
         }
-        return limits.stopError() != null;
+    }
+
+    /** With local consistency, waits until this member has a state that the client has seen on another one. */
+    public void catchUpWith(long seenCommits) throws SQLException {
+        if (options.consistency() == Consistency.LOCAL && database.appliedCommits() < seenCommits) {
+            database.barrier(Consistency.LINEARIZABLE, limits);
+        }
     }
 
     private SqlTransaction newTransaction() {
@@ -144,39 +143,11 @@ final class DriverBackend implements Backend {
         }
     }
 
-    private static void requireNoHandler() throws SQLException {
-        if (HandlerScope.isInHandler()) {
-            throw new SQLException(
-                    "A handler cannot use a connection of the driver, which would wait for that handler. Use the"
-                            + " connection that the handler receives, or Sqlite.dataSource().",
-                    "55006");
-        }
-    }
-
     @Override
-    public List<String> split(String script) {
-        return CopyStatements.split(script);
-    }
-
-    /** Only the connection's own database is read through this method. */
-    @Override
-    public <T> T read(Call<T> call) throws SQLException {
-        return call.run();
-    }
-
-    @Override
-    public Compiled compile(StatementPool pool, String sql) throws SQLException {
-        ParsedSql parsed = pool.parse(sql);
-        boolean isQuery = parsed.kind() == ParsedSql.Kind.SELECT || parsed.kind() == ParsedSql.Kind.REPORT;
-        boolean isCopy = parsed.kind() == ParsedSql.Kind.COPY;
-        if (!isQuery && !isCopy && !parsed.isWrite()) {
-            return pool.take(sql);
-        }
-        requireNoHandler();
+    public Compiled.Shape shapeOf(String sql, ParsedSql parsed) throws SQLException {
         SqlTransaction current = transaction != null ? transaction : newTransaction();
         Compiled.Shape known = current.tryToDescribe(parsed.text(), temporary.areNeededBy(parsed));
-        Compiled.Shape shape = known != null ? known : describeLatest(parsed);
-        return pool.takeStandIn(sql, parsed, isCopy ? new Compiled.Shape(shape.parameters(), List.of()) : shape);
+        return known != null ? known : describeLatest(parsed);
     }
 
     /**
@@ -201,9 +172,12 @@ final class DriverBackend implements Backend {
 
     @Override
     public Opened open(Compiled statement, List<@Nullable Object> values, long maxRows) throws SQLException {
-        String sql = OwnTables.hideIn(
-                PragmaTables.replaceIn(statement.parsed.text(), name -> ownPragmaTable(name, statement.parsed)));
-        if (temporary.areNeededBy(statement.parsed)) { // a cursor would keep the private reader on its state
+        return open(statement.parsed, values, maxRows);
+    }
+
+    public Opened open(ParsedSql parsed, List<@Nullable Object> values, long maxRows) throws SQLException {
+        String sql = OwnTables.hideIn(PragmaTables.replaceIn(parsed.text(), name -> ownPragmaTable(name, parsed)));
+        if (temporary.areNeededBy(parsed)) { // a cursor would keep the private reader on its state
             return new Opened(null, readWhole(Step.reading(sql, values, maxRows, files), /* needsTemporary= */ true));
         }
         // A pool tests its idle connections with a query such as SELECT 1, and never ends that transaction.
@@ -226,14 +200,18 @@ final class DriverBackend implements Backend {
 
     @Override
     public @Nullable Rows report(Compiled statement, List<@Nullable Object> values) throws SQLException {
-        pragmas.assign(statement.parsed);
-        Optional<Rows> own = ownPragma(statement.parsed.pragmaName());
+        return report(statement.parsed, values);
+    }
+
+    public @Nullable Rows report(ParsedSql parsed, List<@Nullable Object> values) throws SQLException {
+        pragmas.assign(parsed);
+        Optional<Rows> own = ownPragma(parsed.pragmaName());
         if (own.isPresent()) {
             return own.get();
         }
-        Step<Result> step = Step.reading(statement.parsed.text(), values, 0, files);
-        Rows rows = readWhole(step, temporary.areNeededBy(statement.parsed));
-        return rows == null ? null : OwnTables.hideInPragma(statement.parsed.pragmaName(), rows);
+        Step<Result> step = Step.reading(parsed.text(), values, 0, files);
+        Rows rows = readWhole(step, temporary.areNeededBy(parsed));
+        return rows == null ? null : OwnTables.hideInPragma(parsed.pragmaName(), rows);
     }
 
     private @Nullable Rows readWhole(Step<Result> step, boolean needsTemporary) throws SQLException {
@@ -319,16 +297,20 @@ final class DriverBackend implements Backend {
 
     @Override
     public Result write(Compiled statement, List<@Nullable Object> values, Runnable rollBack) throws SQLException {
+        return write(statement.parsed, values, rollBack);
+    }
+
+    public Result write(ParsedSql parsed, List<@Nullable Object> values, Runnable rollBack) throws SQLException {
         AtomicReference<Counters> afterFailure = new AtomicReference<>(counters());
-        Step<Step.Written> step = Step.writing(statement.parsed.text(), values, files, afterFailure::set);
+        Step<Step.Written> step = Step.writing(parsed.text(), values, files, afterFailure::set);
         Step.Written written;
         try {
-            written = runForRows(writing(statement.parsed, step), Step.Written::rows);
+            written = runForRows(writing(parsed, step), Step.Written::rows);
         } catch (SQLException e) {
             Counters left = Objects.requireNonNull(afterFailure.get());
             lastRowId = left.lastRowId();
             totalChanges = left.totalChanges();
-            if (statement.parsed.isDml()) {
+            if (parsed.isDml()) {
                 changedRows = 0;
             }
             showCounters();
@@ -502,28 +484,16 @@ final class DriverBackend implements Backend {
     }
 
     @Override
-    public boolean isReadOnly() {
-        return isReadOnly || isOpenedReadOnly();
-    }
-
-    @Override
-    public boolean isOpenedReadOnly() {
-        return options.mode() == OpenMode.READ_ONLY;
-    }
-
-    @Override
-    public boolean startsQueryOnly() {
-        return options.mode() == OpenMode.QUERY_ONLY;
-    }
-
-    @Override
     public void noteQueryOnly(boolean isOn) {
         pragmas.setQueryOnly(isOn);
     }
 
     @Override
     public boolean needsWriteAccess(Compiled statement) throws SQLException {
-        ParsedSql parsed = statement.parsed;
+        return needsWriteAccess(statement.parsed);
+    }
+
+    public boolean needsWriteAccess(ParsedSql parsed) throws SQLException {
         if (!parsed.hasVerb("CREATE") && !parsed.hasVerb("DROP")) {
             return true;
         }
@@ -533,8 +503,12 @@ final class DriverBackend implements Backend {
     /** SQLite allows that on a connection that was opened read-only, but not under {@code query_only}. */
     @Override
     public boolean mayWriteTemporary(Compiled statement) throws SQLException {
-        boolean isPossible = isOpenedReadOnly() && !pragmas.isQueryOnly() && temporary.areNeededBy(statement.parsed);
-        return isPossible && targetOf(statement.parsed) == WriteProbe.Target.TEMPORARY;
+        return mayWriteTemporary(statement.parsed);
+    }
+
+    public boolean mayWriteTemporary(ParsedSql parsed) throws SQLException {
+        boolean isPossible = isOpenedReadOnly() && !pragmas.isQueryOnly() && temporary.areNeededBy(parsed);
+        return isPossible && targetOf(parsed) == WriteProbe.Target.TEMPORARY;
     }
 
     private WriteProbe.Target targetOf(ParsedSql write) throws SQLException {
@@ -542,48 +516,9 @@ final class DriverBackend implements Backend {
     }
 
     @Override
-    public boolean enforcesReadOnly() {
-        return options.sql().enforcesReadOnly();
-    }
-
-    /** A transaction with this hint reads without the lock. */
-    @Override
-    public void hintReadOnly(boolean hint) {
-        isReadOnly = hint;
-    }
-
-    @Override
     public void beginCall(Object statement, boolean readsResult) {
-        commitsInCall = 0;
-        limits.beginCall(statement, readsResult);
-        if (transaction != null) {
-            transaction.touch();
-        }
-    }
-
-    @Override
-    public void limitCall(int timeoutSeconds) {
-        limits.limitCall(timeoutSeconds);
-    }
-
-    @Override
-    public int networkTimeoutMs() {
-        return limits.networkTimeoutMs();
-    }
-
-    @Override
-    public void setNetworkTimeoutMs(int timeoutMs) {
-        limits.setNetworkTimeoutMs(timeoutMs);
-    }
-
-    @Override
-    public int busyTimeoutMs() {
-        return Math.clamp(limits.busyTimeout().toMillis(), 0, Integer.MAX_VALUE);
-    }
-
-    @Override
-    public void setBusyTimeoutMs(int timeoutMs) {
-        limits.setBusyTimeout(Duration.ofMillis(Math.max(0, timeoutMs)));
+        super.beginCall(statement, readsResult);
+        touch();
     }
 
     @Override
@@ -601,23 +536,8 @@ final class DriverBackend implements Backend {
     }
 
     @Override
-    public boolean isValid() {
+    public boolean isValid(int timeoutSeconds) {
         return database.isValid() && !temporary.areLost();
-    }
-
-    @Override
-    public void cancel(Object statement) {
-        limits.cancel(statement);
-    }
-
-    @Override
-    public void abort() {
-        limits.closeFor(new SQLException("The application has aborted the connection."));
-    }
-
-    @Override
-    public @Nullable SQLException closedBy() {
-        return limits.closedBy();
     }
 
     @Override
@@ -626,16 +546,5 @@ final class DriverBackend implements Backend {
         temporary.close();
         releaseMigrationLock();
         onClose.run();
-    }
-
-    @Override
-    public String url() {
-        return options.url();
-    }
-
-    @Override
-    public SQLException translate(SQLException error) {
-        SQLException translated = Errors.translate(error, limits);
-        return commitsInCall == 0 ? translated : Errors.afterCommits(translated, commitsInCall);
     }
 }

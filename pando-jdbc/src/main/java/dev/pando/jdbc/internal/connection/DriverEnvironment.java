@@ -1,6 +1,6 @@
 package dev.pando.jdbc.internal.connection;
 
-/** The clocks, random numbers and threads of one member's connections. The simulator replaces them. Thread-safe. */
+/** The clocks, random numbers and threads of the connections of one member or client. The simulator replaces them. Thread-safe. */
 public interface DriverEnvironment {
     /** Returns the time of a monotonic clock that starts near 0. */
     long nowNanos();
@@ -15,6 +15,9 @@ public interface DriverEnvironment {
     void park(long nanos);
 
     void unpark(Thread thread);
+
+    /** Runs a task on a new thread, which does not keep the JVM alive. */
+    void start(String name, Runnable task);
 
     /** Runs a short task after a delay, on a thread that the application cannot block. */
     void schedule(long delayNanos, Runnable task);

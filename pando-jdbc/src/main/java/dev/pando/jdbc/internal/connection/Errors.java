@@ -35,7 +35,7 @@ import org.sqlite.core.Codes;
  * any {@link java.sql.SQLTimeoutException}. The driver uses only class 08, and only once no transaction is left. Spring
  * retries the errors of class 40, so those are never permanent.
  */
-final class Errors {
+public final class Errors {
     static final String CANCELLED = "The statement was cancelled.";
 
     private static final String CONFLICT = "40001";
@@ -118,10 +118,21 @@ final class Errors {
         if (transaction.state() != TrackedTransaction.State.IN_DOUBT) {
             return error;
         }
-        SQLException unknown = new SQLNonTransientConnectionException(
-                "The transaction may or may not be committed. " + error.getMessage(), UNKNOWN, transaction.cause());
+        SQLException unknown = unknownOutcome(String.valueOf(error.getMessage()), transaction.cause());
         limits.closeFor(unknown);
         return unknown;
+    }
+
+    public static SQLException unknownOutcome(String reason, @Nullable Throwable cause) {
+        return new SQLNonTransientConnectionException(
+                "The transaction may or may not be committed. " + reason, UNKNOWN, cause);
+    }
+
+    /** Returns the error of a client whose session has ended, and whose open transaction has had no effect. */
+    public static SQLException lostSession(String reason) {
+        return new SQLTransientConnectionException(
+                "The connection has ended, and any open transaction is rolled back. Open a new connection. " + reason,
+                UNAVAILABLE);
     }
 
     /** Returns the error for a failed wait. As JDBC demands, a network timeout closes the connection. */
@@ -230,7 +241,7 @@ final class Errors {
                 cause);
     }
 
-    static SQLException outOfMemory(OutOfMemoryError cause) {
+    public static SQLException outOfMemory(OutOfMemoryError cause) {
         return new SQLNonTransientException(
                 "The heap is too small for the statement, so its transaction was rolled back. Each value must fit the"
                         + " heap five times. Raise -Xmx, or store the value in parts.",
@@ -265,7 +276,7 @@ final class Errors {
         return FILE_FAILED.equals(error.getSQLState());
     }
 
-    static SQLException endedResult(String reason) {
+    public static SQLException endedResult(String reason) {
         return new SQLException(
                 "The rest of this large result is gone, because " + reason
                         + ". Read it earlier, or run its query again.",
@@ -292,6 +303,11 @@ final class Errors {
         return new SQLNonTransientConnectionException(cause.getMessage(), "08003", cause);
     }
 
+    /** Returns the cause of an error from {@link #closed}, and any other error itself. */
+    public static SQLException reasonIfClosed(SQLException error) {
+        return "08003".equals(error.getSQLState()) && error.getCause() instanceof SQLException cause ? cause : error;
+    }
+
     /** SQLite keeps a transaction after some failed commits, so the message says that this one is gone. */
     static SQLException failedCommit(SQLException error) {
         String message = "The commit has failed, and the whole transaction is rolled back. " + error.getMessage();
@@ -304,7 +320,7 @@ final class Errors {
     }
 
     /** A pool resets a connection only if its rollback succeeds, so a failed rollback must make it discard that one. */
-    static SQLException failedRollback(SQLException cause) {
+    public static SQLException failedRollback(SQLException cause) {
         return new SQLTransientConnectionException(
                 "The transaction is rolled back, but its results may be wrong. " + cause.getMessage(),
                 UNAVAILABLE,

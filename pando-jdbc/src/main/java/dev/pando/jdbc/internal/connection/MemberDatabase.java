@@ -26,9 +26,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -48,15 +46,18 @@ public final class MemberDatabase {
      */
     public static final String KEEP_LOCK = "pando.keep-lock";
 
-    private static final int MAX_IDLE_SQL_CHARS = 64 << 10;
     private static final int POLLS_PER_LEASE = 6;
 
     /** The most that a command and its effect add to a transaction's changes. */
     private static final int OVERHEAD_BYTES = 4 << 10;
 
-    final DriverEnvironment environment;
+    public final DriverEnvironment environment;
+    public final long leaseNanos;
+
+    /** The options of the URL that has started the member. */
+    public final DatabaseOptions options;
+
     final TransactionRunner transactions;
-    final long leaseNanos;
 
     /** Names this run of the member in the replicated lock. */
     final String owner;
@@ -71,7 +72,6 @@ public final class MemberDatabase {
     final int maxChangeBytes;
 
     private final LocalView view;
-    private final DatabaseOptions options;
     private final Barriers byQuorum = new Barriers(() -> startBarrier(Consistency.LINEARIZABLE));
     private final Barriers byLease = new Barriers(() -> startBarrier(Consistency.LEASE));
     private final Barriers byQuery = new Barriers(() -> startQuery(Consistency.LINEARIZABLE));
@@ -357,9 +357,13 @@ public final class MemberDatabase {
     }
 
     /** A pool lends out only valid connections, and a member whose disk is full can still read. */
-    boolean isValid() {
+    public boolean isValid() {
         Readiness readiness = view.readiness();
         return readiness.isReady() || readiness.state() == Readiness.State.DISK_UNWRITABLE;
+    }
+
+    public String describeReadiness() {
+        return view.readiness().reason();
     }
 
     public Connection connect(ConnectionOptions connection) throws SQLException {
@@ -368,16 +372,22 @@ public final class MemberDatabase {
 
     /** @param onClose runs last when the connection closes */
     public Connection connect(ConnectionOptions connection, Runnable onClose) throws SQLException {
-        TrackingConnection own =
-                new TrackingConnection(":memory:", options.newConfig(Map.of()).toProperties());
-        try (Statement statement = own.createStatement()) {
-            statement.execute("CREATE TABLE stand_in (unused)");
-        }
-        StatementPool pool = new StatementPool(own, CopyStatements::classify, MAX_IDLE_SQL_CHARS);
+        TrackingConnection own = StandInBackend.openEmptyDatabase(options);
+        StatementPool pool = StandInBackend.poolOn(own);
         synchronized (this) {
             openConnections++;
         }
         return Connections.openAlone(new DriverBackend(this, connection, () -> closed(own, onClose)), pool);
+    }
+
+    /** Opens a connection for a client's session. Unlike those of this process, it does not delay the JVM's exit. */
+    public DriverBackend openForClient(ConnectionOptions connection) {
+        return new DriverBackend(this, connection, () -> {});
+    }
+
+    /** Returns how many commits the member's database has. */
+    public long appliedCommits() {
+        return view.head().number();
     }
 
     private void closed(TrackingConnection own, Runnable onClose) {

@@ -49,6 +49,7 @@ final class OpenSnapshots {
             taken.removeFirst().end("its connection has open results on " + MAX_OPEN + " later states");
         }
         Snapshot snapshot = database.takeSnapshot(connection, shouldStop, limits);
+        snapshot.limitValues(limits.maxValueBytes());
         taken.add(snapshot);
         newestState = connection;
         return snapshot;

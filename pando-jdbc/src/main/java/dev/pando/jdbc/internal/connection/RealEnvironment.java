@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** The JVM's clocks and threads. The timer's thread ends once it has no task, so nothing needs closing. Thread-safe. */
-final class RealEnvironment implements DriverEnvironment {
+public final class RealEnvironment implements DriverEnvironment {
     private static final long TIMER_IDLE_SECONDS = 1;
     private static final long STOPPED_TIMER_IDLE_MS = 10;
 
@@ -20,6 +20,11 @@ final class RealEnvironment implements DriverEnvironment {
         thread.setDaemon(true);
         return thread;
     });
+
+    /** Creates the environment of a client. */
+    public RealEnvironment() {
+        this(new CompletableFuture<>());
+    }
 
     /** @param memberClosed completes when the member has stopped */
     RealEnvironment(CompletableFuture<?> memberClosed) {
@@ -60,6 +65,11 @@ final class RealEnvironment implements DriverEnvironment {
     @Override
     public void unpark(Thread thread) {
         LockSupport.unpark(thread);
+    }
+
+    @Override
+    public void start(String name, Runnable task) {
+        Thread.ofPlatform().name(name).daemon().start(task);
     }
 
     @Override

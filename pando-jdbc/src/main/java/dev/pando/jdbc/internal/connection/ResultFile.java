@@ -2,6 +2,8 @@ package dev.pando.jdbc.internal.connection;
 
 import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 
+import dev.pando.jdbc.internal.wire.ValueReader;
+import dev.pando.jdbc.internal.wire.ValueWriter;
 import dev.pando.sqlite.internal.connection.DiskSpace;
 import dev.pando.sqlite.internal.jdbc.Overflow;
 import dev.pando.sqlite.internal.jdbc.Rows;
@@ -10,6 +12,7 @@ import java.io.DataInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.ResultSet;
@@ -42,7 +45,7 @@ final class ResultFile implements Overflow.Source {
     private @Nullable DataInputStream in;
 
     /** Reads from {@link #in}, and is null when that is. */
-    private RowCodec.@Nullable Reader rows;
+    private @Nullable ValueReader rows;
 
     /** Why the rows are gone, once they are. */
     private String endReason = "it is closed";
@@ -66,8 +69,9 @@ final class ResultFile implements Overflow.Source {
         OutputStream out = null;
         try {
             out = Files.newOutputStream(file);
-            in = new DataInputStream(Files.newInputStream(file, DELETE_ON_CLOSE));
-            rows = new RowCodec.Reader(in);
+            DataInputStream blocks = new DataInputStream(Files.newInputStream(file, DELETE_ON_CLOSE));
+            in = blocks;
+            rows = new ValueReader(() -> readBlock(blocks));
             return out;
         } catch (IOException e) {
             if (out != null) {
@@ -81,11 +85,12 @@ final class ResultFile implements Overflow.Source {
     private static Overflow copy(ResultSet result, OutputStream target, Overflow.Source source)
             throws IOException, SQLException {
         Digest digest = new Digest();
-        RowCodec.Writer out = new RowCodec.Writer(digest.adding(target));
+        OutputStream blocks = digest.adding(target);
+        ValueWriter out = new ValueWriter((block, length) -> writeBlock(blocks, block, length));
         long count = 0;
         boolean hasRow = true;
         while (hasRow) {
-            out.write(Rows.currentRowOf(result));
+            out.putRow(Rows.undecodedRowOf(result, _ -> {}));
             count++;
             hasRow = result.next();
         }
@@ -93,14 +98,27 @@ final class ResultFile implements Overflow.Source {
         return new Overflow(count, digest.finish(), source);
     }
 
+    private static void writeBlock(OutputStream out, byte[] block, int length) throws IOException {
+        out.write(ByteBuffer.allocate(Integer.BYTES).putInt(length).array());
+        out.write(block, 0, length);
+    }
+
+    private static byte[] readBlock(DataInputStream in) throws IOException {
+        byte[] length = new byte[Integer.BYTES];
+        in.readFully(length);
+        byte[] block = new byte[ByteBuffer.wrap(length).getInt()];
+        in.readFully(block);
+        return block;
+    }
+
     @Override
-    public List<@Nullable Object> next() throws SQLException {
+    public List<@Nullable Object> take() throws SQLException {
         limits.requireNotStopped();
         if (rows == null) {
             throw Errors.endedResult(endReason);
         }
         try {
-            return rows.read();
+            return rows.row();
         } catch (IOException e) {
             end("its temporary file could not be read");
             throw Errors.ofResultFile(directory, e);
@@ -134,7 +152,7 @@ final class ResultFile implements Overflow.Source {
 
     private static final class NoRows implements Overflow.Source {
         @Override
-        public List<@Nullable Object> next() {
+        public List<@Nullable Object> take() {
             throw new IllegalStateException("This result was read only to be compared.");
         }
 

@@ -7,10 +7,11 @@ import dev.pando.sqlite.internal.jdbc.Rows;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A result that streams from a snapshot, and keeps that snapshot open. One thread uses it at a time. */
-final class SnapshotCursor implements Cursor {
+public final class SnapshotCursor implements Cursor {
     private final Snapshot snapshot;
     private final Compiled statement;
     private final ResultSet rows;
@@ -48,6 +49,15 @@ final class SnapshotCursor implements Cursor {
     public boolean next() throws SQLException {
         limits.limitCall(timeoutSeconds);
         return snapshot.read(rows::next);
+    }
+
+    public List<Rows.Column> columns() throws SQLException {
+        return snapshot.read(statement::shape).columns();
+    }
+
+    /** See {@link Rows#undecodedRowOf}. */
+    public List<@Nullable Object> undecodedRow(IntConsumer onCopy) throws SQLException {
+        return snapshot.read(() -> Rows.undecodedRowOf(rows, onCopy));
     }
 
     @Override

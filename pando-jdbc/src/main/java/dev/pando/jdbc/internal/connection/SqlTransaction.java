@@ -253,7 +253,7 @@ final class SqlTransaction implements Draft.Owner {
         if (life.access() != Access.NONE) {
             return life.access() != Access.SNAPSHOT;
         }
-        return life.isMigration() || (locks && !runner.isLockedByOwnThread());
+        return life.isMigration() || (locks && !runner.isLockedByOwnThread(limits));
     }
 
     private <T> Optional<StepResult<T>> readUnderLock(Step<T> step) throws SQLException {

@@ -129,8 +129,8 @@ final class TransactionRunner {
         return call(() -> core.isWithinLease(transaction));
     }
 
-    boolean isLockedByOwnThread() {
-        return call(() -> core.isLockedBy(Thread.currentThread()));
+    boolean isLockedByOwnThread(CallLimits limits) {
+        return call(() -> core.isLockedBy(limits.callingThread()));
     }
 
     void release(MigrationLock lock) {
@@ -183,7 +183,7 @@ final class TransactionRunner {
     }
 
     private void wake(TrackedTransaction transaction) {
-        Thread thread = (Thread) transaction.thread();
+        Thread thread = (Thread) transaction.waiter();
         if (!thread.equals(Thread.currentThread())) {
             environment.unpark(thread);
         }

@@ -1,22 +1,16 @@
 package dev.pando.jdbc.internal.member;
 
-import dev.pando.Consistency;
 import dev.pando.RaftOptions;
 import dev.pando.jdbc.internal.connection.ConnectionOptions;
 import dev.pando.jdbc.internal.connection.OpenMode;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
-import dev.pando.sqlite.internal.connection.DriverProperties;
 import dev.pando.sqlite.internal.connection.UrlParameters;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,28 +24,23 @@ import java.util.stream.Stream;
 public record DriverUrl(Location location, Map<String, String> member, ConnectionOptions connection) {
     public static final String PREFIX = "jdbc:pando:";
 
-    private static final String BUSY_TIMEOUT = "busy_timeout";
-    private static final String STATEMENT_TIMEOUT = "statement-timeout";
-
-    private static final String CONSISTENCY = "consistency";
-
-    /** Longer than a lease and an election together, unlike sqlite-jdbc's default. */
-    private static final String DEFAULT_BUSY_TIMEOUT_MS = "30000";
+    /** As in sqlite-jdbc, foreign keys are off. */
+    private static final DatabaseOptions DEFAULTS = DatabaseOptions.DEFAULT.withForeignKeys(false);
 
     /** Spring leaves a placeholder in a URL if it has no value for it. */
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}]*}");
 
     /** Where a URL's database is. */
-    public sealed interface Location permits Directory, MemoryName {}
+    public sealed interface Location permits Directory, MemoryName, RemoteDatabase {}
 
     private record Directory(Path path) implements Location {}
 
-    /** @throws IllegalStateException if the URL names a throwaway database */
+    /** @throws IllegalStateException if the URL is that of a throwaway database or of a client */
     public Path directory() {
         if (location instanceof Directory(Path path)) {
             return path;
         }
-        throw new IllegalStateException("The URL of a throwaway database names no directory.");
+        throw new IllegalStateException("The URL names no directory.");
     }
 
     /** Returns a URL with the same options for a member in this directory. */
@@ -91,6 +80,12 @@ public record DriverUrl(Location location, Map<String, String> member, Connectio
         Map<String, String> parameters = UrlParameters.of(rest, DriverUrl::valueOf);
         Map<String, String> options = new TreeMap<>(parameters);
         UrlParameters.addAll(given, options, DriverUrl::valueOf);
+        if (path.startsWith(RemoteDatabase.MARK)) {
+            options.forEach(DriverUrl::requireUnit);
+            RemoteDatabase remote = RemoteDatabase.takeFrom(path, options);
+            return new DriverUrl(
+                    remote, Map.of(), ConnectionOptions.parse(UrlPrefixes.REPORTED + rest, options, DEFAULTS));
+        }
         Optional<MemoryName> memory = MemoryName.parse(path, parameters, options);
         Location location = memory.isPresent() ? memory.get() : new Directory(UrlDirectory.parse(path));
         options.forEach(DriverUrl::requireUnit);
@@ -100,14 +95,14 @@ public record DriverUrl(Location location, Map<String, String> member, Connectio
             MemoryName.removeOwn(options);
             ThrowawayDatabase.requireSupported(member.keySet());
         }
-        return new DriverUrl(location, member, connectionOptionsOf(UrlPrefixes.REPORTED + rest, options));
+        return new DriverUrl(location, member, ConnectionOptions.parse(UrlPrefixes.REPORTED + rest, options, DEFAULTS));
     }
 
     /** Returns an object that is equal for all spellings of an option's value. */
     private static Object valueOf(String name, String text) {
         return switch (name) {
-            case BUSY_TIMEOUT -> busyTimeoutOf(text);
-            case STATEMENT_TIMEOUT -> MemberOptions.durationOf(name, text);
+            case ConnectionOptions.BUSY_TIMEOUT -> ConnectionOptions.busyTimeoutOf(text);
+            case ConnectionOptions.STATEMENT_TIMEOUT -> ConnectionOptions.durationOf(name, text);
             default ->
                 MemberOptions.NAMES.contains(name)
                         ? MemberSettings.valueOf(name, text)
@@ -124,28 +119,6 @@ public record DriverUrl(Location location, Map<String, String> member, Connectio
                     "The URL has the placeholder " + placeholder.group() + ", which was not replaced. Define it.");
         }
         return url.substring(prefix.length());
-    }
-
-    private static ConnectionOptions connectionOptionsOf(String url, Map<String, String> options) {
-        OpenMode mode = OpenMode.takeFrom(options);
-        return new ConnectionOptions(
-                url,
-                sqliteOptionsOf(options),
-                busyTimeoutOf(options.getOrDefault(BUSY_TIMEOUT, DEFAULT_BUSY_TIMEOUT_MS)),
-                options.containsKey(STATEMENT_TIMEOUT)
-                        ? MemberOptions.durationOf(STATEMENT_TIMEOUT, options.get(STATEMENT_TIMEOUT))
-                        : ChronoUnit.FOREVER.getDuration(),
-                consistencyOf(options.getOrDefault(CONSISTENCY, "linearizable")),
-                mode,
-                Map.copyOf(options));
-    }
-
-    /** Any option that is not the driver's own must be a property of sqlite-jdbc. */
-    private static DatabaseOptions sqliteOptionsOf(Map<String, String> options) {
-        Map<String, String> properties = new TreeMap<>(options);
-        properties.keySet().removeAll(Set.of(BUSY_TIMEOUT, STATEMENT_TIMEOUT, CONSISTENCY));
-        DatabaseOptions defaults = DatabaseOptions.DEFAULT.withForeignKeys(false); // as in sqlite-jdbc
-        return DriverProperties.apply(properties, defaults);
     }
 
     /** A time that was meant in seconds must not pass as milliseconds. */
@@ -170,21 +143,5 @@ public record DriverUrl(Location location, Map<String, String> member, Connectio
             member.put(name, value);
         }
         return Map.copyOf(member);
-    }
-
-    /** As in sqlite-jdbc, a plain number counts milliseconds. */
-    private static Duration busyTimeoutOf(String value) {
-        return value.matches("\\d{1,10}")
-                ? Duration.ofMillis(Long.parseLong(value))
-                : MemberOptions.durationOf(BUSY_TIMEOUT, value);
-    }
-
-    private static Consistency consistencyOf(String value) {
-        try {
-            return Consistency.valueOf(value.toUpperCase(Locale.ROOT));
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "The option " + CONSISTENCY + " must be linearizable, lease or local, but is '" + value + "'.", e);
-        }
     }
 }

@@ -6,6 +6,7 @@ import dev.pando.RaftOptions;
 import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.internal.service.ShutdownInterrupt;
 import dev.pando.jdbc.internal.connection.MemberDatabase;
+import dev.pando.jdbc.internal.server.ClientSessions;
 import dev.pando.jdbc.internal.store.DriverProvider;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.DriverStore;
@@ -80,7 +81,12 @@ public final class EmbeddedMember implements UrlDatabase {
     private record Launch(Starter starter, DriverUrl url, RaftOptions options, Map<String, String> defaults) {}
 
     private record Running(
-            Launch launch, Path resolvedDirectory, Member member, MemberDatabase database, Thread shutdownHook) {}
+            Launch launch,
+            Path resolvedDirectory,
+            Member member,
+            MemberDatabase database,
+            ClientSessions clients,
+            Thread shutdownHook) {}
 
     EmbeddedMember() {}
 
@@ -263,7 +269,10 @@ public final class EmbeddedMember implements UrlDatabase {
             if (launch.starter == Starter.CONNECTION || launch.starter == Starter.APPLICATION) {
                 addHook(hook);
             }
-            Running started = new Running(launch, MemberSettings.resolved(url.directory()), member, database, hook);
+            ClientSessions clients =
+                    ClientSessions.serve(member, database, Runtime.getRuntime().maxMemory());
+            Running started =
+                    new Running(launch, MemberSettings.resolved(url.directory()), member, database, clients, hook);
             isOwned = launch.starter != Starter.CONNECTION;
             expectsData = true;
             stoppedAtExit = null;
@@ -356,6 +365,7 @@ public final class EmbeddedMember implements UrlDatabase {
             Running stopped = running;
             if (stopped != null) {
                 removeHook(stopped.shutdownHook);
+                stopped.clients.stop();
                 stopped.database.releaseLock();
                 stopped.member.close();
             }

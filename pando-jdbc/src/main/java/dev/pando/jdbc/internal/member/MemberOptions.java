@@ -7,6 +7,7 @@ import dev.pando.backup.InitialData;
 import dev.pando.backup.UsedFiles;
 import dev.pando.internal.argument.DurationSyntax;
 import dev.pando.internal.argument.SizeSyntax;
+import dev.pando.jdbc.internal.connection.ConnectionOptions;
 import dev.pando.runtime.bootstrap.InitialBackup;
 import dev.pando.runtime.bootstrap.InitialFile;
 import dev.pando.runtime.bootstrap.NoNetwork;
@@ -14,6 +15,7 @@ import dev.pando.runtime.bootstrap.PeerLauncher;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.storage.directory.Identity;
 import dev.pando.transport.Address;
+import dev.pando.transport.TlsOptions;
 import dev.pando.transport.tls.TlsDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -54,13 +56,8 @@ final class MemberOptions {
 
     static final String DEFAULT_LEASE = "5s";
 
-    private static final String TLS_DIR = "tls-dir";
-    private static final List<String> TLS_FILES = List.of("tls-cert", "tls-key", "tls-ca");
-
     static final List<String> NAMES = Stream.of(
-                    SETTERS.keySet(),
-                    TLS_FILES,
-                    List.of(TLS_DIR, "listen", "join", "found", "import", "restore", "lease"))
+                    SETTERS.keySet(), UrlTls.NAMES, List.of("listen", "join", "found", "import", "restore", "lease"))
             .flatMap(Collection::stream)
             .toList();
 
@@ -75,7 +72,7 @@ final class MemberOptions {
     }
 
     Duration lease() {
-        Duration lease = durationOf("lease", values.getOrDefault("lease", DEFAULT_LEASE));
+        Duration lease = ConnectionOptions.durationOf("lease", values.getOrDefault("lease", DEFAULT_LEASE));
         if (lease.toMillis() == 0) {
             throw new IllegalArgumentException("The option lease must be positive, and at least 1ms.");
         }
@@ -94,44 +91,16 @@ final class MemberOptions {
             try {
                 options = setter == null ? options : setter.apply(options, option.getKey(), option.getValue());
             } catch (IllegalArgumentException | ArithmeticException e) {
-                throw invalid(option.getKey(), e);
+                throw ConnectionOptions.invalid(option.getKey(), e);
             }
         }
         return withTls(options);
     }
 
     private RaftOptions withTls(RaftOptions options) {
-        List<Path> files = TLS_FILES.stream()
-                .filter(values::containsKey)
-                .map(name -> Path.of(values.get(name)))
-                .toList();
-        String directory = values.get(TLS_DIR);
-        if (directory != null && !files.isEmpty()) {
-            throw new IllegalArgumentException("The option tls-dir replaces " + TLS_FILES + ". Remove those.");
-        }
-        if (directory != null) {
-            return withTlsDirectory(options, new TlsDirectory(Path.of(directory)));
-        }
-        if (files.isEmpty()) {
-            return options;
-        }
-        if (files.size() < TLS_FILES.size()) {
-            throw new IllegalArgumentException(
-                    "TLS needs the option tls-dir, or all of the options " + TLS_FILES + ".");
-        }
-        return options.tls(files.get(0), files.get(1), files.get(2));
-    }
-
-    private RaftOptions withTlsDirectory(RaftOptions options, TlsDirectory directory) {
-        if (!Files.isDirectory(directory.path())) {
-            throw new IllegalArgumentException(directory.describeAbsence());
-        }
-        try {
-            TlsDirectory.Pair own = directory.chooseForMember(() -> ownHost(options, directory), null);
-            return options.tls(own.certificate(), own.key(), directory.authorities());
-        } catch (IOException e) {
-            throw new UncheckedIOException("Could not read the TLS directory " + directory.path() + ".", e);
-        }
+        TlsOptions tls =
+                UrlTls.of(values, directory -> directory.chooseForMember(() -> ownHost(options, directory), null));
+        return tls == null ? options : options.tls(tls);
     }
 
     /** Returns the host by which to choose a certificate, if the directory has those of several members. */
@@ -265,17 +234,5 @@ final class MemberOptions {
                     "The option " + name + " must be true or false, but is '" + value + "'.");
         }
         return !value.equalsIgnoreCase("false");
-    }
-
-    static Duration durationOf(String name, String value) {
-        try {
-            return DurationSyntax.parse(value);
-        } catch (IllegalArgumentException e) {
-            throw invalid(name, e);
-        }
-    }
-
-    private static IllegalArgumentException invalid(String name, RuntimeException cause) {
-        return new IllegalArgumentException("The option " + name + " is invalid. " + cause.getMessage(), cause);
     }
 }

@@ -9,9 +9,13 @@ import java.sql.SQLException;
 import java.util.Map;
 
 /** The database that a URL names, whether or not its member is running. Thread-safe. */
-public sealed interface UrlDatabase permits EmbeddedMember, ThrowawayDatabase {
+public sealed interface UrlDatabase permits EmbeddedMember, ThrowawayDatabase, RemoteDatabase {
     static UrlDatabase of(DriverUrl url) {
-        return url.location() instanceof MemoryName name ? ThrowawayDatabase.of(name) : EmbeddedMember.of(url);
+        return switch (url.location()) {
+            case MemoryName name -> ThrowawayDatabase.of(name);
+            case RemoteDatabase remote -> remote;
+            default -> EmbeddedMember.of(url);
+        };
     }
 
     /** Returns the declaration of the store that the connections use. */

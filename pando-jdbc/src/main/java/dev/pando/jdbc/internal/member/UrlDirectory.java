@@ -40,7 +40,7 @@ final class UrlDirectory {
                     + ", and not a resource. Keep jdbc:sqlite: for a resource"
                     + " that is only read. Otherwise copy it to a file, and write " + EXAMPLE + "?import=FILE.");
         }
-        if (path.isEmpty() || path.startsWith("//")) {
+        if (path.isEmpty()) {
             throw new IllegalArgumentException(NEEDS_DIRECTORY + ", as in " + EXAMPLE + ".");
         }
         if (path.startsWith("~/")) {
@@ -75,9 +75,9 @@ final class UrlDirectory {
         if (ADDRESSES.matcher(path).matches()) {
             String addresses = path.split("/", 2)[0];
             String option = addresses.contains(",") ? "?peers=" + addresses : "?listen=" + addresses + "&found=true";
-            return Optional.of(NEEDS_DIRECTORY + ", and not an address, because the driver runs a member in this"
-                    + " process. Write " + EXAMPLE + option + ", or " + PREFIX + "./" + path
-                    + " for a directory of that name.");
+            return Optional.of("The URL has an address without two slashes. Write " + PREFIX + "//" + addresses
+                    + " to connect as a client, " + EXAMPLE + option + " to run a member in this process, or " + PREFIX
+                    + "./" + path + " for a directory of that name.");
         }
         if (OTHER_SCHEME.matcher(path).matches()) { // the text may hold a password, so the message omits it
             return Optional.of(NEEDS_DIRECTORY + ", as in " + EXAMPLE + ".");

@@ -31,6 +31,13 @@ public final class UrlPrefixes {
         return prefixOf(url).isPresent();
     }
 
+    /** Returns whether a URL lists the addresses of members, and so starts none. */
+    public static boolean isOfClient(String url) {
+        return prefixOf(url)
+                .filter(prefix -> url.substring(prefix.length()).strip().startsWith(RemoteDatabase.MARK))
+                .isPresent();
+    }
+
     /** Returns whether sqlite-jdbc claims a URL too, so that its error may hide that of this driver. */
     public static boolean isShared(String url) {
         return url.startsWith(SHARED);

@@ -158,6 +158,10 @@ public final class TrackedTransaction {
         return Objects.requireNonNull(caller).thread();
     }
 
+    public Object waiter() {
+        return Objects.requireNonNull(caller).waiter();
+    }
+
     // What the application has seen
 
     public void note(Access done) {

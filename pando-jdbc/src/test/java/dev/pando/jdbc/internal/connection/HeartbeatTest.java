@@ -55,6 +55,11 @@ final class HeartbeatTest {
         final Queue<Runnable> due = new ArrayDeque<>();
 
         @Override
+        public void start(String name, Runnable task) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public void schedule(long delayNanos, Runnable task) {
             due.add(task);
         }

@@ -38,7 +38,7 @@ final class ScriptedMember implements MemberView {
     }
 
     static Caller caller(String thread, long busyMs) {
-        return new Caller(thread, nanos(busyMs), NEVER, NEVER);
+        return new Caller(thread, thread, nanos(busyMs), NEVER, NEVER);
     }
 
     @Override

@@ -61,6 +61,11 @@ public interface Backend {
         return read(() -> pool.take(sql));
     }
 
+    /** Like {@link #compile}, but never returns a statement from {@link StatementPool#takeRemembered}. */
+    default Compiled compileAgain(StatementPool pool, String sql) throws SQLException {
+        return compile(pool, sql);
+    }
+
     /** Starts a {@code SELECT}. */
     default Opened open(Compiled statement, List<@Nullable Object> values, long maxRows) throws SQLException {
         ResultSet rows = read(() -> statement.open(values, maxRows));
@@ -94,6 +99,9 @@ public interface Backend {
     default Result write(Compiled statement, List<@Nullable Object> values, Runnable rollBack) throws SQLException {
         throw new SQLException(READ_ONLY);
     }
+
+    /** Called before an entry of a batch. The same statement then runs with these values, up to its first error. */
+    default void expectEntries(List<List<@Nullable Object>> later) {}
 
     /** Returns the number of rows that the handler's latest insert, update or delete has changed. */
     default long changedRows() {
@@ -140,6 +148,21 @@ public interface Backend {
 
     /** Commits a connection's transaction. After a failure, the caller rolls it back. */
     default void commit() throws SQLException {}
+
+    /**
+     * Calls {@link #checkDeferred} and then {@link #commit}.
+     *
+     * @return the error of the former, after which the transaction stays open; null after a commit
+     */
+    default @Nullable SQLException checkAndCommit() throws SQLException {
+        try {
+            checkDeferred();
+        } catch (SQLException e) {
+            return e;
+        }
+        commit();
+        return null;
+    }
 
     /** Called when the application rolls its transaction back, or closes it. The caller does so even after a failure. */
     default void beforeRollback() throws SQLException {}
@@ -205,7 +228,8 @@ public interface Backend {
 
     default void setClientInfo(String name, @Nullable String value) {}
 
-    default boolean isValid() {
+    /** @param timeoutSeconds 0 for no limit */
+    default boolean isValid(int timeoutSeconds) {
         return true;
     }
 

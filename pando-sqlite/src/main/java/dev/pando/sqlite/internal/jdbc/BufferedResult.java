@@ -5,13 +5,12 @@ import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents buffered {@link Rows} as a result set of sqlite-jdbc (the driver). The current row is bound to the
+ * Presents a {@link RowStream} as a result set of sqlite-jdbc (the driver). The current row is bound to the
  * <i>echo</i>, a {@code SELECT ?, ?, ...}, so that the driver's own code converts and describes the values. This class
  * adds what a parameter cannot carry: a text's stored bytes. Binding is slow, so a getter that needs no conversion
  * bypasses the echo. Not thread-safe.
@@ -22,32 +21,36 @@ final class BufferedResult extends DeclaredColumns implements Cursor {
 
     private final StatementPool pool;
     private final Compiled echo;
-    private final Rows rows;
+    private final RowStream rows;
 
     /** The row that the getters read. As in the driver, the first row can also be read before {@link #next}. */
     private List<@Nullable Object> current;
 
     /** Whether the echo has the {@link #current} row. */
-    private boolean isEchoCurrent = true;
+    private boolean isEchoCurrent;
 
-    /** How often {@link #next} has returned true. The driver's own count is only an int. */
-    private long position;
+    /** Whether {@link #next} has returned true. The driver's own count is only an int, and may overflow. */
+    private boolean hasBegun;
 
     BufferedResult(Rows rows, StatementPool pool) throws SQLException {
-        Compiled echo = pool.take(echoOf(rows));
+        this(rows.stream(), pool);
+    }
+
+    BufferedResult(RowStream rows, StatementPool pool) throws SQLException {
+        List<@Nullable Object> first = rows.next();
+        Compiled echo = pool.take(echoOf(rows.columns()));
         super(echo, rows.columns());
         this.rows = rows;
         this.pool = pool;
         this.echo = echo;
         open = true;
-        emptyResultSet = rows.values().isEmpty();
-        current = readRow();
-        echo.open(parameters(), 0);
+        emptyResultSet = first == null;
+        current = first == null ? nulls() : first;
     }
 
-    private static String echoOf(Rows rows) {
+    private static String echoOf(List<Rows.Column> columns) {
         StringJoiner sql = new StringJoiner(", ", "SELECT ", "");
-        rows.columns().forEach(column -> sql.add("? AS \"" + column.name().replace("\"", "\"\"") + "\""));
+        columns.forEach(column -> sql.add("? AS \"" + column.name().replace("\"", "\"\"") + "\""));
         return sql.toString();
     }
 
@@ -83,32 +86,18 @@ final class BufferedResult extends DeclaredColumns implements Cursor {
 
     @Override
     public void close() {
-        closeOverflow();
+        rows.close();
         pool.release(echo);
     }
 
-    private void closeOverflow() {
-        Overflow overflow = rows.overflow();
-        if (overflow != null) {
-            overflow.source().close();
-        }
-    }
-
-    /** Moves past the last row of a result that {@link Compiled#describeEnd} has described. */
-    void skipToEnd() {
-        row = rows.values().size();
-        position = row;
+    /** Moves past the last row of a result that {@link Compiled#describeEnd} has described, and that had this many. */
+    void skipToEnd(int count) {
+        row = count;
         pastLastRow = !emptyResultSet && !rows.hasReachedMaxRows();
     }
 
-    /** Returns the row after the {@link #position}. Like SQLite, returns nulls after the last row. */
-    private List<@Nullable Object> readRow() throws SQLException {
-        if (position < rows.values().size()) {
-            return rows.values().get((int) position);
-        }
-        if (position < rows.count()) {
-            return Objects.requireNonNull(rows.overflow()).source().next();
-        }
+    /** Like SQLite, the getters return nulls after the last row. */
+    private List<@Nullable Object> nulls() {
         return Collections.<@Nullable Object>nCopies(rows.columns().size(), null);
     }
 
@@ -128,24 +117,30 @@ final class BufferedResult extends DeclaredColumns implements Cursor {
             return false;
         }
         lastCol = -1;
-        boolean isAtEnd = position == rows.count();
-        if (isAtEnd) {
-            closeOverflow(); // the application may never close the result
+        if (hasBegun) {
+            List<@Nullable Object> following = rows.next();
+            if (following == null) {
+                end();
+                return false;
+            }
+            show(following);
         }
-        if (isAtEnd && rows.hasReachedMaxRows()) {
-            return false; // the driver stays on that row
-        }
-        if (position > 0) {
-            current = readRow();
-            isEchoCurrent = false;
-        }
-        if (isAtEnd) {
-            pastLastRow = true;
-            return false;
-        }
+        hasBegun = true;
         row++;
-        position++;
         return true;
+    }
+
+    private void end() {
+        rows.close(); // the application may never close the result
+        if (!rows.hasReachedMaxRows()) { // otherwise the driver stays on the last row
+            show(nulls());
+            pastLastRow = true;
+        }
+    }
+
+    private void show(List<@Nullable Object> values) {
+        current = values;
+        isEchoCurrent = false;
     }
 
     @Override

@@ -18,14 +18,17 @@ import org.sqlite.jdbc4.JDBC4PreparedStatement;
 public final class Compiled extends JDBC4PreparedStatement {
     public final ParsedSql parsed;
 
-    /** The SQL by which the {@link StatementPool} finds this statement. */
-    final String key;
+    /** The caller's SQL, by which the {@link StatementPool} finds this statement. */
+    public final String key;
 
     /** Whether the schema may have changed since the compilation. */
     boolean isOutdated;
 
     /** The shape of the statement for which this one stands in; null if it runs itself. */
     @Nullable Shape imitated;
+
+    /** Whether the {@link #imitated} shape is that of an earlier use, so that its columns may be outdated. */
+    boolean isRemembered;
 
     /** Takes the later rows of a large result; null if all stay on the heap. */
     private Overflow.@Nullable Spill spill;
@@ -71,7 +74,7 @@ public final class Compiled extends JDBC4PreparedStatement {
         return statement;
     }
 
-    boolean hasColumns() {
+    public boolean hasColumns() {
         return columnCount > 0;
     }
 
@@ -117,7 +120,7 @@ public final class Compiled extends JDBC4PreparedStatement {
         return new Rows(columns, Collections.nCopies(count, row), staysOnRow, /* overflow= */ null);
     }
 
-    /** Runs an {@linkplain #open open} statement again, up to its first row. */
+    /** Runs the statement up to its first row, without a result set. */
     void restart(List<@Nullable Object> values) throws SQLException {
         pointer.safeRunInt(DB::reset);
         getDatabase().execute(this, values.toArray());

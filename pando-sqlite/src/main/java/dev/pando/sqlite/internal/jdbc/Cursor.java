@@ -27,6 +27,11 @@ public interface Cursor {
         return null;
     }
 
+    /** Returns a cursor that has read the first row of a stream, and that needs a pool to convert values. */
+    static Cursor of(RowStream rows, StatementPool pool) throws SQLException {
+        return new BufferedResult(rows, pool);
+    }
+
     /** Returns a cursor whose steps are reads of a backend. */
     static Cursor of(ResultSet rows, Backend backend) {
         return new Cursor() {

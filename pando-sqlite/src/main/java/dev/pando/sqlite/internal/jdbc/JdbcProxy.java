@@ -136,7 +136,8 @@ abstract class JdbcProxy<T> implements InvocationHandler {
             case "isWrapperFor" -> ((Class<?>) arguments[0]).isInstance(self);
             case "unwrap" -> unwrap(self, (Class<?>) arguments[0]);
             case "isClosed" -> connections.isEnded() || isClosed();
-            case "isValid" -> connections.isAccessible() && !isClosed() && connections.backend.isValid();
+            case "isValid" ->
+                connections.isAccessible() && !isClosed() && connections.backend.isValid((Integer) arguments[0]);
             case "cancel" -> {
                 connections.backend.cancel(this);
                 yield null;

@@ -95,14 +95,19 @@ final class LogicalTransaction {
             throw error("cannot commit - no transaction is active");
         }
         requireNotUndone();
-        if (!own.isEmpty() && own.size() == frames.size()) {
-            backend.checkDeferred();
-        }
+        SQLException violation = null;
         try {
-            backend.commit();
+            if (!own.isEmpty() && own.size() == frames.size()) {
+                violation = backend.checkAndCommit();
+            } else {
+                backend.commit();
+            }
         } catch (SQLException e) {
             discard();
             throw e;
+        }
+        if (violation != null) {
+            throw violation;
         }
         end();
     }

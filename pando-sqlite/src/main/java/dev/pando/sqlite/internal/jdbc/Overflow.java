@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public record Overflow(long count, String digest, Source source) {
     /** Returns each row once, in order. */
     public interface Source {
-        List<@Nullable Object> next() throws SQLException;
+        List<@Nullable Object> take() throws SQLException;
 
         /** Releases the rows. Idempotent. */
         void close();

@@ -18,6 +18,9 @@ final class PreparedStatementProxy extends StatementProxy {
     private final Compiled statement;
     private final List<List<@Nullable Object>> batch = new ArrayList<>();
 
+    /** Has the current columns of a {@link #statement} whose shape is remembered; null until they are needed. */
+    private @Nullable Compiled described;
+
     PreparedStatementProxy(ConnectionProxy connection, Statement options, String sql) throws SQLException {
         super(connection, options, PreparedStatement.class);
         statement = compile(sql);
@@ -42,7 +45,10 @@ final class PreparedStatementProxy extends StatementProxy {
 
     /** As in sqlite-jdbc, the types depend on the current row while a result is open. */
     private ResultSetMetaData metadata() throws SQLException {
-        ResultSetMetaData declared = statement.getMetaData();
+        if (described == null && statement.isRemembered && !statement.isOutdated) {
+            described = backend.compileAgain(connections.pool, statement.key);
+        }
+        ResultSetMetaData declared = (described != null ? described : statement).getMetaData();
         return view(ResultSetMetaData.class, (method, arguments) -> {
             ResultProxy current = openResult();
             return current == null ? forward(declared, method, arguments) : current.describe(method, arguments);
@@ -100,6 +106,7 @@ final class PreparedStatementProxy extends StatementProxy {
     /** As in sqlite-jdbc, an error is thrown as it is. One of Pando's driver says which entries have committed. */
     private void runEntry(int index, long[] counts) throws SQLException {
         try {
+            backend.expectEntries(batch.subList(index + 1, batch.size()));
             run(statement, batch.get(index));
         } catch (SQLException e) {
             boolean hasCommitted = index > 0 && !connection.transaction.isOpen();
@@ -118,6 +125,9 @@ final class PreparedStatementProxy extends StatementProxy {
 
     @Override
     void release() {
+        if (described != null) {
+            connections.pool.release(described); // first, so that the pool keeps the current shape
+        }
         connections.pool.release(statement);
     }
 }

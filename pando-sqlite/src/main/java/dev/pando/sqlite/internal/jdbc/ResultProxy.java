@@ -62,9 +62,9 @@ final class ResultProxy extends JdbcProxy<ResultSet> {
         }
         if (standIn == null) {
             standIn = new BufferedResult(end, connections.pool);
-            standIn.skipToEnd();
+            standIn.skipToEnd(end.values().size());
         }
-        return standIn;
+        return standIn.rows();
     }
 
     @Override

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
@@ -62,6 +64,18 @@ public record Rows(
         @Override
         public String toString() {
             return text;
+        }
+    }
+
+    /** A text as a database in UTF-8 stores it. The bytes may be invalid. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Utf8(byte[] bytes) {
+        private static final char REPLACEMENT = 0xfffd;
+
+        /** Returns a {@code String} or a {@link StoredText}. */
+        public Object decode() {
+            String text = new String(bytes, UTF_8);
+            return text.indexOf(REPLACEMENT) < 0 ? text : textOf(text, bytes);
         }
     }
 
@@ -137,30 +151,48 @@ public record Rows(
 
     /** Copies the current row of a result of the driver. */
     public static List<@Nullable Object> currentRowOf(ResultSet result) throws SQLException {
-        CoreStatement source = (CoreStatement) result.getStatement();
-        boolean isUtf8 = source.conn instanceof TrackingConnection own && own.storesUtf8();
-        return source.pointer.safeRun((db, statement) -> currentRowOf(db, statement, isUtf8));
-    }
-
-    private static List<@Nullable Object> currentRowOf(DB db, long statement, boolean isUtf8) throws SQLException {
-        int size = db.column_count(statement);
-        List<@Nullable Object> row = new ArrayList<>(size);
-        for (int i = 0; i < size; i++) {
-            row.add(
-                    switch (db.column_type(statement, i)) {
-                        case Codes.SQLITE_INTEGER -> Long.valueOf(db.column_long(statement, i));
-                        case Codes.SQLITE_FLOAT -> Double.valueOf(db.column_double(statement, i));
-                        case Codes.SQLITE_TEXT -> textOf(db, statement, i, isUtf8);
-                        case Codes.SQLITE_BLOB -> db.column_blob(statement, i);
-                        default -> null;
-                    });
-        }
+        List<@Nullable Object> row = undecodedRowOf(result, _ -> {});
+        row.replaceAll(value -> value instanceof Utf8 text ? text.decode() : value);
         return row;
     }
 
-    private static Object textOf(DB db, long statement, int index, boolean isUtf8) throws SQLException {
-        byte[] bytes = db.column_blob(statement, index); // first, because reading the text converts it to UTF-8
-        String text = isUtf8 ? new String(bytes, UTF_8) : db.column_text(statement, index);
+    /**
+     * Like {@link #currentRowOf}, but a text may be a {@link Utf8}.
+     *
+     * @param onCopy receives the size of each text and blob, before the next one is copied
+     */
+    public static List<@Nullable Object> undecodedRowOf(ResultSet result, IntConsumer onCopy) throws SQLException {
+        CoreStatement source = (CoreStatement) result.getStatement();
+        boolean isUtf8 = source.conn instanceof TrackingConnection own && own.storesUtf8();
+        return source.pointer.safeRun((db, statement) -> {
+            int size = db.column_count(statement);
+            List<@Nullable Object> row = new ArrayList<>(size);
+            for (int i = 0; i < size; i++) {
+                row.add(valueOf(db, statement, i, isUtf8, onCopy));
+            }
+            return row;
+        });
+    }
+
+    private static @Nullable Object valueOf(DB db, long statement, int index, boolean isUtf8, IntConsumer onCopy)
+            throws SQLException {
+        int type = db.column_type(statement, index);
+        return switch (type) {
+            case Codes.SQLITE_INTEGER -> Long.valueOf(db.column_long(statement, index));
+            case Codes.SQLITE_FLOAT -> Double.valueOf(db.column_double(statement, index));
+            case Codes.SQLITE_TEXT, Codes.SQLITE_BLOB -> {
+                byte[] bytes = db.column_blob(statement, index); // first, because reading a text converts it to UTF-8
+                onCopy.accept(bytes.length);
+                if (type == Codes.SQLITE_BLOB) {
+                    yield bytes;
+                }
+                yield isUtf8 ? new Utf8(bytes) : textOf(db.column_text(statement, index), bytes);
+            }
+            default -> null;
+        };
+    }
+
+    private static Object textOf(String text, byte[] bytes) {
         return Arrays.equals(bytes, text.getBytes(UTF_8)) ? text : new StoredText(text, bytes);
     }
 
@@ -178,7 +210,7 @@ public record Rows(
         return bytes;
     }
 
-    long count() {
+    public long count() {
         return values.size() + (overflow == null ? 0 : overflow.count());
     }
 
@@ -190,5 +222,41 @@ public record Rows(
         int onHeap = (int) Math.min(maxRows, values.size());
         Overflow rest = overflow == null ? null : overflow.limitedTo(maxRows - onHeap);
         return new Rows(columns, values.subList(0, onHeap), /* hasReachedMaxRows= */ true, rest);
+    }
+
+    /** Returns the rows on the heap, and then those of the overflow. */
+    public RowStream stream() {
+        return new RowStream() {
+            private long position;
+
+            @Override
+            public List<Column> columns() {
+                return columns;
+            }
+
+            @Override
+            public @Nullable List<@Nullable Object> next() throws SQLException {
+                if (position == count()) {
+                    return null;
+                }
+                List<@Nullable Object> row = position < values.size()
+                        ? values.get((int) position)
+                        : Objects.requireNonNull(overflow).source().take();
+                position++;
+                return row;
+            }
+
+            @Override
+            public boolean hasReachedMaxRows() {
+                return hasReachedMaxRows;
+            }
+
+            @Override
+            public void close() {
+                if (overflow != null) {
+                    overflow.source().close();
+                }
+            }
+        };
     }
 }

@@ -52,7 +52,20 @@ public final class StatementPool {
      */
     public Compiled takeStandIn(String sql, ParsedSql parsed, Compiled.Shape shape) throws SQLException {
         Compiled pooled = takeIdle(sql, shape);
-        return lend(pooled != null ? pooled : Compiled.standIn(connection, sql, parsed, shape));
+        Compiled statement = pooled != null ? pooled : Compiled.standIn(connection, sql, parsed, shape);
+        statement.isRemembered = false;
+        return lend(statement);
+    }
+
+    /** Returns an idle stand-in for a query or for DML, with the shape of its last use; null if there is none. */
+    public @Nullable Compiled takeRemembered(String sql) {
+        Compiled pooled = idle.get(sql);
+        if (pooled == null || !(pooled.parsed.kind() == ParsedSql.Kind.SELECT || pooled.parsed.isDml())) {
+            return null;
+        }
+        Compiled statement = Objects.requireNonNull(takeIdle(sql, pooled.imitated));
+        statement.isRemembered = true;
+        return lend(statement);
     }
 
     private @Nullable Compiled takeIdle(String sql, Compiled.@Nullable Shape imitated) {
