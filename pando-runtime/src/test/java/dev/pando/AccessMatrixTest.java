@@ -280,7 +280,7 @@ final class AccessMatrixTest {
     private void assertRowsCover(Class<?> type) {
         if (type.isSealed()) {
             Stream.of(type.getPermittedSubclasses()).forEach(this::assertRowsCover);
-        } else {
+        } else if (!type.equals(Packet.Sql.class)) { // the driver decides on those: see its ClientAccessTest
             assertThat(rows.keySet().stream().anyMatch(type::isInstance))
                     .as("%s has a row", type)
                     .isTrue();

@@ -10,6 +10,7 @@ import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.service.Service;
 import dev.pando.service.TransactionalStore;
 import dev.pando.sqlite.internal.connection.Extensions;
+import dev.pando.storage.DataDirectoryInUseException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Driver;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.sqlite.Collation;
@@ -32,6 +34,9 @@ import org.sqlite.Function;
  * The JDBC driver for URLs such as {@code jdbc:pando:./data}. The first connection starts a member in that directory,
  * and later ones share it. The database is SQLite, and its transactions are serializable across all members.
  * {@code docs/guide/jdbc.md} has the limits, and {@code docs/reference/jdbc.md} the options. Thread-safe.
+ *
+ * <p>A URL such as {@code jdbc:pando://host1:10240,host2:10240,host3:10240} starts no member. Its connections are
+ * <i>clients</i> of the first listed member that accepts them, with the same transactions and errors.
  *
  * <p>A URL that sqlite-jdbc would keep in memory gives a throwaway database: a cluster of one without a port or fsync,
  * in {@code java.io.tmpdir}. Its files and threads go when its last connection closes. If the JVM is killed, the next
@@ -48,6 +53,10 @@ import org.sqlite.Function;
  */
 public final class PandoDriver implements Driver {
     private static final String CANNOT_CONNECT = "08001";
+
+    private static final String USE_CLIENT = " To work beside that member, connect as a client with its address, as in"
+            + " jdbc:pando://localhost:10240. A cluster of one has an address only with the options"
+            + " listen=localhost:10240&found=true.";
 
     static {
         try {
@@ -215,7 +224,10 @@ public final class PandoDriver implements Driver {
             throw new SQLNonTransientConnectionException(
                     "The thread was interrupted while the member started.", CANNOT_CONNECT, e);
         } catch (RuntimeException e) {
-            throw new SQLNonTransientConnectionException(e.getMessage(), CANNOT_CONNECT, e);
+            boolean isInUse = Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                    .anyMatch(DataDirectoryInUseException.class::isInstance);
+            throw new SQLNonTransientConnectionException(
+                    e.getMessage() + (isInUse ? USE_CLIENT : ""), CANNOT_CONNECT, e);
         }
     }
 

@@ -32,13 +32,24 @@ final class ArchitectureTest {
     void connectionsReadClocksOnlyThroughTheirEnvironment() {
         noClasses()
                 .that()
-                .resideInAPackage("..internal.connection")
+                .resideInAnyPackage("..internal.connection", "..internal.client", "..internal.server")
                 .and()
                 .haveNameNotMatching(".*\\.(RealEnvironment|.*Test)")
                 .should()
                 .callMethod(System.class, "nanoTime")
                 .orShould()
                 .callMethod(System.class, "currentTimeMillis")
+                .check(CLASSES);
+    }
+
+    @Test
+    void clientAndServerMeetOnlyInTheWireFormat() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("..internal.wire", "..internal.connection", "..internal.client")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("..internal.server", "..internal.member")
                 .check(CLASSES);
     }
 }

@@ -16,7 +16,9 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,16 +34,23 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 
-/** Runs three {@link BankProcess}es over TLS, and kills, pauses, wipes and upgrades them. */
+/**
+ * Runs three {@link BankProcess}es as members and three as their clients, over TLS. It kills and pauses both kinds, and
+ * wipes and upgrades the members.
+ */
 @Tag("real-clock")
 @Tag("slow")
 @DisabledOnOs(OS.WINDOWS) // has no SIGSTOP
 final class ThreeProcessesTest {
+    private static final int MEMBERS = 3;
+    private static final int INSTANCES = 2 * MEMBERS;
     private static final int KILLS = Sweep.isSampled() ? 2 : 50;
     private static final int TRANSFERS_PER_ROUND = 30;
 
     /** A release of the bank is given by the locations of its Flyway migrations. */
     private static final String FIRST_RELEASE = "classpath:db/first,classpath:db/receipts";
+
+    private static final List<String> CLIENT_OUTCOMES = List.of("committed", "40001", "08006", "08007");
 
     private static final Path CERTIFICATES = Path.of(System.getProperty("pando.root", ".."))
             .resolve("pando-transport/src/test/resources/dev/pando/transport/testing/certificates");
@@ -58,6 +67,9 @@ final class ThreeProcessesTest {
     /** The SQLState of each transfer that has ended, or {@code committed}. */
     private final Map<String, String> outcomes = new HashMap<>();
 
+    /** The transfers that a client has made. */
+    private final Set<String> ofClients = new HashSet<>();
+
     @AfterEach
     void stop() {
         instances.forEach(
@@ -67,23 +79,20 @@ final class ThreeProcessesTest {
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void moneyAddsUpAndNoAcknowledgedCommitIsLost() throws Exception {
-        for (int i = 0; i < 3; i++) {
-            instances.add(new Instance(i, FIRST_RELEASE));
-        }
-        for (Instance instance : instances) {
-            instance.await("ready");
-        }
+        startInstances(MEMBERS);
+        startInstances(INSTANCES);
         startTransfers(instances);
         awaitTransfers(instances);
-        assertThat(outcomes.values()).hasSize(3 * TRANSFERS_PER_ROUND).containsOnly("committed");
+        assertThat(ofClients).hasSize(MEMBERS * TRANSFERS_PER_ROUND);
+        assertThat(outcomes.values()).hasSize(INSTANCES * TRANSFERS_PER_ROUND).containsOnly("committed");
 
         SplittableRandom random = new SplittableRandom(1);
         for (int kill = 1; kill <= KILLS; kill++) {
             if (kill % 10 == 1) {
-                pauseBeyondLease(random.nextInt(3));
+                pauseBeyondLease(random.nextInt(INSTANCES));
             }
             String release = kill > KILLS / 2 ? FIRST_RELEASE + ",classpath:db/second" : FIRST_RELEASE;
-            int victim = random.nextInt(3);
+            int victim = random.nextInt(MEMBERS) + (kill % 2 == 0 ? MEMBERS : 0);
             int afterTransfers = 1 + random.nextInt(TRANSFERS_PER_ROUND - 1);
             boolean wipes = kill == KILLS / 2;
             killAndRestart(victim, afterTransfers, wipes, release);
@@ -111,6 +120,16 @@ final class ThreeProcessesTest {
         assertThat(instances.get(0).process.waitFor()).isNotZero();
     }
 
+    private void startInstances(int total) throws IOException {
+        int first = instances.size();
+        while (instances.size() < total) {
+            instances.add(new Instance(instances.size(), FIRST_RELEASE));
+        }
+        for (Instance instance : instances.subList(first, total)) {
+            instance.await("ready");
+        }
+    }
+
     private void killAndRestart(int victim, int afterTransfers, boolean wipes, String release) throws Exception {
         startTransfers(instances);
         Instance killed = instances.get(victim);
@@ -132,11 +151,13 @@ final class ThreeProcessesTest {
         paused.input.println("hold");
         paused.await("holding");
         paused.signal("-STOP");
-        startTransfers(allBut(victim));
-        awaitTransfers(allBut(victim));
+        List<Instance> unaffected = victim < MEMBERS ? allBut(victim).subList(0, MEMBERS - 1) : allBut(victim);
+        startTransfers(unaffected);
+        awaitTransfers(unaffected);
         paused.signal("-CONT");
         paused.input.println("commit");
-        assertThat(paused.await("ended")).endsWith(" 40001");
+        String outcome = paused.await("ended").split(" ", 2)[1];
+        assertThat(outcome).isIn(victim < MEMBERS ? List.of("40001") : List.of("40001", "08006", "08007"));
     }
 
     private List<Instance> allBut(int index) {
@@ -164,8 +185,11 @@ final class ThreeProcessesTest {
 
         assertThat(stored).contains("ann" + (101 - moved), "bo" + (101 + moved));
         outcomes.forEach((id, outcome) -> {
-            assertThat(outcome).isIn("committed", "40001");
-            assertThat(stored.contains(id)).as("%s %s", id, outcome).isEqualTo(outcome.equals("committed"));
+            boolean mayLoseMember = ofClients.contains(id);
+            assertThat(outcome).isIn(mayLoseMember ? CLIENT_OUTCOMES : List.of("committed", "40001"));
+            if (!outcome.equals("08007")) {
+                assertThat(stored.contains(id)).as("%s %s", id, outcome).isEqualTo(outcome.equals("committed"));
+            }
         });
         assertThat(instance.query(dump)).isEqualTo(instances.get(0).query(dump));
     }
@@ -174,11 +198,18 @@ final class ThreeProcessesTest {
         final Process process;
         final BufferedReader output;
         final PrintWriter input;
+        final boolean isClient;
 
         Instance(int index, String release) throws IOException {
-            String url = "jdbc:pando:" + dir.resolve("data" + index) + "?peers=" + String.join(",", peers)
-                    + "&advertise=" + peers.get(index) + "&tls-cert=" + CERTIFICATES.resolve("pss.pem")
-                    + "&tls-key=" + CERTIFICATES.resolve("pss.pem") + "&tls-ca=" + CERTIFICATES.resolve("pss-ca.crt");
+            isClient = index >= MEMBERS;
+            List<String> listed = new ArrayList<>(peers);
+            Collections.rotate(listed, -index); // each member has a client at first
+            String place = isClient
+                    ? "//" + String.join(",", listed) + "?"
+                    : dir.resolve("data" + index) + "?peers=" + String.join(",", peers) + "&advertise="
+                            + peers.get(index) + "&";
+            String url = "jdbc:pando:" + place + "tls-cert=" + CERTIFICATES.resolve("pss.pem") + "&tls-key="
+                    + CERTIFICATES.resolve("pss.pem") + "&tls-ca=" + CERTIFICATES.resolve("pss-ca.crt");
             List<String> flags = List.of(
                     "-XX:TieredStopAtLevel=1",
                     "-XX:+UseSerialGC",
@@ -215,6 +246,9 @@ final class ThreeProcessesTest {
             if (line.startsWith("> ended ")) {
                 String[] words = line.split(" ", 4);
                 outcomes.put(words[2], words[3]);
+                if (isClient) {
+                    ofClients.add(words[2]);
+                }
             }
         }
 

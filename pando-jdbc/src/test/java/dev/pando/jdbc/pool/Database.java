@@ -12,7 +12,9 @@ import java.util.List;
 enum Database {
     PLAIN_SQLITE(0),
     ONE_MEMBER(1),
-    THREE_MEMBERS(3);
+    THREE_MEMBERS(3),
+    /** Each pool is a client of another member. */
+    CLIENTS_OF_THREE_MEMBERS(3);
 
     /** An abandoned transaction blocks the others for this long. */
     private static final String LEASE = "200ms";
@@ -35,18 +37,25 @@ enum Database {
         List<String> urls = new ArrayList<>();
         String role = "found=true";
         for (int i = 0; i < members; i++) {
-            String url = "jdbc:pando:" + dir.resolve("member" + i) + "?listen=127.0.0.1:0&lease=" + LEASE + "&" + role;
+            String url = urlOf(dir, i) + "?listen=127.0.0.1:0&lease=" + LEASE + "&" + role;
             Member member = PandoDriver.start(url, Raft.options().electionTimeout(RealClock.ELECTION_TIMEOUT));
-            urls.add(url);
+            urls.add(
+                    this == CLIENTS_OF_THREE_MEMBERS
+                            ? "jdbc:pando://" + member.self().address() + "?"
+                            : url);
             role = "join=" + member.self().address();
         }
         return urls;
     }
 
+    private static String urlOf(Path dir, int member) {
+        return "jdbc:pando:" + dir.resolve("member" + member);
+    }
+
     /** Stops the leader last, so that it does not try to transfer leadership to a member without a majority. */
-    void stop(List<String> urls) {
+    void stop(Path dir) {
         for (int i = members - 1; i >= 0; i--) {
-            PandoDriver.stop(urls.get(i));
+            PandoDriver.stop(urlOf(dir, i));
         }
     }
 }

@@ -122,7 +122,7 @@ final class PoolFaultsTest {
             }
         } finally {
             pools.forEach(HikariDataSource::close);
-            database.stop(urls);
+            database.stop(dir);
         }
         assertThat(openFiles()).as("the files that outlive the database").isEmpty();
     }

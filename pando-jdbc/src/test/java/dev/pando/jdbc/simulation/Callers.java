@@ -60,7 +60,10 @@ final class Callers {
     }
 
     void call(DriverProcess process) throws SQLException {
-        Connection db = process.idle.isEmpty() ? connect(process) : process.idle.remove();
+        Connection db = process.idle.isEmpty() ? tryToConnect(process) : process.idle.remove();
+        if (db == null) {
+            return;
+        }
         Statement sql = db.createStatement();
         Scenarios scenarios = new Scenarios(process, sql, random, oracle, reached, lease);
         boolean migrates = migrations < MAX_MIGRATIONS && random.happens(15);
@@ -95,9 +98,19 @@ final class Callers {
         }
     }
 
-    private Connection connect(DriverProcess process) throws SQLException {
+    /** Returns null if a client finds no member. Even in a calm run, the members may not serve clients yet. */
+    private Connection tryToConnect(DriverProcess process) throws SQLException {
         Duration busyTimeout = Duration.ofMillis(random.oneOf(BUSY_TIMEOUTS_MS));
-        return process.connect(busyTimeout, Consistency.LINEARIZABLE, /* defersLock= */ random.happens(300));
+        boolean isClient = random.happens(400);
+        try {
+            return process.connect(
+                    busyTimeout, Consistency.LINEARIZABLE, /* defersLock= */ random.happens(300), isClient);
+        } catch (SQLException e) {
+            if (isClient && "08001".equals(e.getSQLState())) {
+                return null;
+            }
+            throw e;
+        }
     }
 
     private void runOrdinary(Scenarios scenarios) throws SQLException {
@@ -119,13 +132,24 @@ final class Callers {
 
     private void check(SQLException error, Scenarios scenarios) {
         String state = String.valueOf(error.getSQLState());
+        if (state.equals("08001") && scenarios.isOfClient()) { // a migration's second connection
+            return;
+        }
+        boolean hasLostMember = error.getMessage().contains("The connection has ended");
+        if (hasLostMember) {
+            reached.add(Goal.CLIENT_LOST_ITS_MEMBER);
+        }
         require(STATES.contains(state), "ExpectedError", state + " " + error);
         boolean isLostCommit = error.getMessage().contains("is rolled back, but");
-        if (state.equals("08007") || state.equals("08003") || isLostCommit) {
+        if (state.equals("08007") || state.equals("08003") || isLostCommit || hasLostMember) {
             require(scenarios.isFailedConnectionClosed(), "CleanOrClosed", "the connection is open after " + error);
         }
         boolean reportsOutage = state.equals("08007") || (state.equals("08006") && !isLostCommit);
-        require(!isCalm || !reportsOutage, "NoFalseOutage", "a healthy cluster has reported " + error);
+        boolean isAbortedClient = scenarios.isOfClient() && scenarios.wasAborted(); // it does not await the outcome
+        require(
+                !isCalm || !reportsOutage || isAbortedClient,
+                "NoFalseOutage",
+                "a healthy cluster has reported " + error);
         switch (state) {
             case "40001" ->
                 reached.add(error.getMessage().contains("migration") ? Goal.MIGRATION_LOST_ITS_LOCK : Goal.CONFLICT);

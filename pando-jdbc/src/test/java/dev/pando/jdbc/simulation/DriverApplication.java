@@ -11,6 +11,7 @@ import dev.pando.testkit.workload.Application;
 import dev.pando.testkit.world.SeededRandom;
 import dev.pando.testkit.world.SimulatedMachine;
 import dev.pando.testkit.world.World;
+import dev.pando.transport.testing.MemoryTransport;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -33,6 +34,8 @@ import java.util.function.Consumer;
 final class DriverApplication implements Application {
     private static final int MAX_THREADS = 8;
     private static final int MAX_BURST = 6;
+    private static final int MAX_BREAKS = 4;
+    private static final long MAX_BREAK_DELAY_NANOS = 8_000_000_000L;
     private static final long READ_TIMEOUT_NANOS = 3_000_000_000L;
 
     private final World world;
@@ -45,6 +48,7 @@ final class DriverApplication implements Application {
     private final Callers callers;
     private final Map<SimulatedMachine, DriverProcess> processes = new LinkedHashMap<>();
     private int expectedStates;
+    private int clientHosts;
 
     private interface Work {
         void run(DriverProcess process) throws SQLException;
@@ -77,11 +81,30 @@ final class DriverApplication implements Application {
     @Override
     public RaftOptions register(SimulatedMachine machine, RaftOptions base) {
         endProcessOn(machine);
-        DriverProcess process =
-                new DriverProcess(new SimulatedThreads(world, machine, random.split()), random.split(), lease);
+        DriverProcess process = new DriverProcess(
+                new SimulatedThreads(world, machine, random.split()),
+                random.split(),
+                lease,
+                this::newClientTransport,
+                () -> processes.keySet().stream().map(SimulatedMachine::address).toList());
         processes.put(machine, process);
         int entriesPerSnapshot = random.nextInt(100, 600);
         return process.register(base).compaction(situation -> situation.entries() >= entriesPerSnapshot);
+    }
+
+    /** The simulator's faults spare a host that it does not know, so this class breaks a client's connections itself. */
+    private MemoryTransport newClientTransport() {
+        clientHosts++;
+        String host = "sql-client-" + clientHosts;
+        for (int left = isCalm ? 0 : random.nextInt(MAX_BREAKS + 1); left > 0; left--) {
+            world.time()
+                    .schedule(
+                            random.nextLong(MAX_BREAK_DELAY_NANOS),
+                            () -> processes
+                                    .keySet()
+                                    .forEach(machine -> world.network().breakConnections(host, machine.host())));
+        }
+        return world.network().transport(host);
     }
 
     @Override
@@ -122,14 +145,14 @@ final class DriverApplication implements Application {
         DriverProcess process = processOf(member);
         List<CompletableFuture<?>> calls = new ArrayList<>();
         for (long left = random.skewed(1, MAX_BURST + 1); left > 0; left--) {
-            if (process != null && process.threads.count() < MAX_THREADS) {
+            if (process != null && process.threads.callerCount() < MAX_THREADS) {
                 calls.add(start(process, callers::call));
             }
         }
         return CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Only a member can write to the driver's database. */
+    /** The driver's clients need threads, so they run in the members' processes. */
     @Override
     public CompletableFuture<?> call(ClusterHistory cluster, ThreadlessClient client) {
         return CompletableFuture.completedFuture(true);

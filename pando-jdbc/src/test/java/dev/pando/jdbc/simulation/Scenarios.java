@@ -104,6 +104,9 @@ final class Scenarios {
             throw e;
         }
         reached.add(hasStalled ? Goal.COMMITTED_AFTER_A_STALL : Goal.COMMITTED);
+        if (process.isClient(db)) {
+            reached.add(Goal.COMMITTED_BY_A_CLIENT);
+        }
         if (Thread.currentThread().isInterrupted()) {
             reached.add(Goal.COMMITTED_DESPITE_AN_INTERRUPT);
         }
@@ -235,7 +238,11 @@ final class Scenarios {
     /** Called by the simulation's thread. The transaction then ends without a check of its results. */
     void abort() throws SQLException {
         wasAborted = true;
-        db.abort(Runnable::run);
+        try {
+            db.abort(Runnable::run);
+        } catch (SimulatedThreads.CannotWait e) {
+            // The connection is closed, and has only not waited for its member.
+        }
     }
 
     void onlyRead() throws SQLException {
@@ -294,7 +301,8 @@ final class Scenarios {
             return;
         }
         process.threads.sleep(random.nextLong(2 * leaseNanos));
-        try (Connection second = process.connect(Duration.ofSeconds(30), Consistency.LINEARIZABLE);
+        try (Connection second =
+                        process.connect(Duration.ofSeconds(30), Consistency.LINEARIZABLE, false, process.isClient(db));
                 Statement change = second.createStatement()) {
             long operation = oracle.newOperation();
             int topic = JournalOracle.CHANGE + version;
@@ -314,6 +322,14 @@ final class Scenarios {
             return position;
         });
         reached.add(Goal.MIGRATED);
+    }
+
+    boolean isOfClient() {
+        return process.isClient(db);
+    }
+
+    boolean wasAborted() {
+        return wasAborted;
     }
 
     /** Resets the connection as a pool does. Returns false if it is closed. */

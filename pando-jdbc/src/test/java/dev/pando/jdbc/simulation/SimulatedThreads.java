@@ -30,6 +30,11 @@ final class SimulatedThreads implements DriverEnvironment {
         private static final long serialVersionUID = 1;
     }
 
+    /** Ends a wait on the simulation's own thread, which only the abort of a client's connection attempts. */
+    static final class CannotWait extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
     /** The scheduling state of one thread. */
     private static final class Strand {
         final Semaphore mayRun = new Semaphore(0);
@@ -49,8 +54,11 @@ final class SimulatedThreads implements DriverEnvironment {
         this.startNanos = machine.clockNanos();
     }
 
-    int count() {
-        return strands.size();
+    /** Returns the number of threads, without those that serve clients. */
+    long callerCount() {
+        return strands.keySet().stream()
+                .filter(thread -> !thread.getName().startsWith("pando-sql"))
+                .count();
     }
 
     /** Starts a thread. An exception of its body fails the simulation. */
@@ -79,7 +87,7 @@ final class SimulatedThreads implements DriverEnvironment {
 
     @Override
     public void start(String name, Runnable task) {
-        Thread unused = start(task);
+        start(task).setName(name);
     }
 
     /** Ends all threads. Called on the simulation's thread. */
@@ -117,8 +125,11 @@ final class SimulatedThreads implements DriverEnvironment {
 
     @Override
     public void park(long nanos) {
-        requireAlive();
         Strand strand = strands.get(Thread.currentThread());
+        if (strand == null) {
+            throw new CannotWait();
+        }
+        requireAlive();
         strand.parks++;
         wakeAfter(Thread.currentThread(), strand.hasPermit ? 0 : nanos);
         simulationMayRun.release();

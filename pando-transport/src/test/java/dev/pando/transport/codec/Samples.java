@@ -207,6 +207,7 @@ public final class Samples {
         samples.put("Inquiry", new Packet.Raft(new Message.Inquiry(A, B, 7)));
         samples.put("Lacking", new Packet.Raft(new Message.Lacking(A, B, 7, 8)));
         samples.put("Synced", new Packet.Raft(new Message.Synced(A, B, 7, 8, 9)));
+        samples.put("Sql", new Packet.Sql(SESSION, Packet.Sql.Kind.CLOSE, 2, utf8("why")));
         samples.put("InstallRequest", new Packet.Raft(new Message.InstallRequest(A, B, 7, 8, A)));
         samples.put("RemovedServer", new Packet.Raft(new Message.Removed(A, B, 7, 14)));
         samples.put("Append-commands", new Packet.Append(SESSION, 8, 9, true, 258, List.of(utf8("one"))));

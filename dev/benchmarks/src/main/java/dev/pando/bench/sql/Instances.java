@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs the three {@link PaymentsProcess}es that share one database in a benchmark. Not thread-safe. */
+/** Runs the {@link PaymentsProcess}es that share one database in a benchmark. Not thread-safe. */
 final class Instances implements AutoCloseable {
     static final int COUNT = 3;
 
@@ -15,6 +15,7 @@ final class Instances implements AutoCloseable {
     private final String classPath;
     private final List<Process> processes = new ArrayList<>();
     private long payments;
+    private String clientUrl = "";
 
     /** The result of one call of {@link #measure}. The rate is in calls per second. */
     record Measurement(double rate, double p99Ms) {}
@@ -33,8 +34,16 @@ final class Instances implements AutoCloseable {
         }
     }
 
-    void createTables() throws IOException {
+    /** @param urlOfClients the URL of a further instance that runs no member */
+    void createTables(String urlOfClients) throws IOException {
+        clientUrl = urlOfClients;
         Children.ask(processes.get(0), "create");
+    }
+
+    /** Starts a further instance without a member, which fills the table for scans. */
+    void startClient() throws IOException {
+        start(clientUrl);
+        Children.ask(processes.getLast(), "fill");
     }
 
     /** Spreads callers evenly over some instances, given by their positions. */

@@ -11,6 +11,8 @@ import javax.sql.DataSource;
 record Payments(DataSource pool) {
     static final int ACCOUNTS = 100;
 
+    private static final int LEDGER_ROWS = 1_000_000;
+    private static final int FETCH_SIZE = 10_000;
     private static final String BALANCE = "SELECT balance FROM accounts WHERE id = ?";
 
     /** @param keyType the type of a key that the database generates */
@@ -49,6 +51,39 @@ record Payments(DataSource pool) {
     long read(int account) throws SQLException {
         try (Connection db = pool.getConnection()) {
             return numberOf(db, BALANCE, account);
+        }
+    }
+
+    void fillLedger() throws SQLException {
+        try (Connection db = pool.getConnection();
+                Statement sql = db.createStatement()) {
+            sql.executeUpdate("CREATE TABLE ledger (id INTEGER PRIMARY KEY, cents BIGINT, note TEXT)");
+            sql.executeUpdate(
+                    "INSERT INTO ledger WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < "
+                            + LEDGER_ROWS + ") SELECT i, i % 1000, 'a payment with the number ' || i FROM n");
+        }
+    }
+
+    /** Reads each value of the ledger. PostgreSQL's driver streams only in a transaction with a fetch size. */
+    long scanLedger() throws SQLException {
+        try (Connection db = pool.getConnection()) {
+            db.setReadOnly(true);
+            db.setAutoCommit(false);
+            long rows = 0;
+            long sum = 0;
+            try (PreparedStatement query = db.prepareStatement("SELECT id, cents, note FROM ledger")) {
+                query.setFetchSize(FETCH_SIZE);
+                ResultSet row = query.executeQuery();
+                while (row.next()) {
+                    rows++;
+                    sum += row.getLong(1) + row.getLong(2) + row.getString(3).length();
+                }
+            }
+            db.commit();
+            if (rows != LEDGER_ROWS) {
+                throw new IllegalStateException("The scan has returned " + rows + " rows.");
+            }
+            return sum;
         }
     }
 

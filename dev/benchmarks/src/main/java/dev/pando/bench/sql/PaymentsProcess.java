@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 
 /**
- * One instance of an application, whose argument is its JDBC URL. With Pando, it also runs a member. It prints where its
+ * One instance of an application, whose argument is its JDBC URL. With Pando's URL of a directory, it also runs a member. It prints where its
  * driver comes from, responds to each line of its input with one line, and exits when the input ends.
  */
 public final class PaymentsProcess {
@@ -27,10 +27,14 @@ public final class PaymentsProcess {
     /** Uses Pando's local reads. On PostgreSQL, it is the same as {@link #payments}. */
     private final Payments local;
 
+    /** Likewise for reads under the lease of the leader. */
+    private final Payments leased;
+
     private PaymentsProcess(String url) {
         isPando = url.startsWith("jdbc:pando:");
         payments = new Payments(newPool(url));
         local = isPando ? new Payments(newPool(url + "&consistency=local")) : payments;
+        leased = isPando ? new Payments(newPool(url + "&consistency=lease")) : payments;
     }
 
     private static DataSource newPool(String url) {
@@ -54,6 +58,7 @@ public final class PaymentsProcess {
     private String handle(String[] request) throws Exception {
         switch (request[0]) {
             case "create" -> payments.createTables(isPando ? "INTEGER" : "BIGSERIAL");
+            case "fill" -> payments.fillLedger();
             case "check" -> payments.requireTotal(Long.parseLong(request[1]));
             default -> {
                 return measure(
@@ -78,6 +83,8 @@ public final class PaymentsProcess {
             case "pay-hot" -> () -> payments.pay(HOT_ACCOUNT, isPando ? "" : " FOR UPDATE");
             case "read" -> () -> payments.read(account.get());
             case "read-local" -> () -> local.read(account.get());
+            case "read-lease" -> () -> leased.read(account.get());
+            case "scan" -> payments::scanLedger;
             default -> throw new IllegalArgumentException("There is no workload '" + workload + "'.");
         };
         Latencies latencies = new Latencies();

@@ -35,6 +35,9 @@ public final class PostgresComparison {
     private static final List<Integer> FOLLOWER = List.of(1);
     private static final List<Integer> ALL = List.of(0, 1, 2);
 
+    /** A fourth instance, which is a client of the first one's member, or of PostgreSQL's primary. */
+    private static final List<Integer> CLIENT = List.of(3);
+
     private static final List<Row> ROWS = List.of(
             new Row("payments x12, all", "pay", 12, ALL),
             new Row("payments x12, follower", "pay", 12, FOLLOWER),
@@ -45,7 +48,13 @@ public final class PostgresComparison {
             new Row("reads x12, all", "read", 12, ALL),
             new Row("reads x12, follower", "read", 12, FOLLOWER),
             new Row("reads x1, follower", "read", 1, FOLLOWER),
-            new Row("local reads x1", "read-local", 1, FOLLOWER));
+            new Row("local reads x1", "read-local", 1, FOLLOWER),
+            new Row("client: payments x12", "pay", 12, CLIENT),
+            new Row("client: payments x1", "pay", 1, CLIENT),
+            new Row("client: reads x12", "read", 12, CLIENT),
+            new Row("client: reads x1", "read", 1, CLIENT),
+            new Row("client: lease reads x1", "read-lease", 1, CLIENT),
+            new Row("client: scans of a million rows", "scan", 1, CLIENT));
 
     private final List<DelayingProxy> proxies = new ArrayList<>();
     private final Medians medians = new Medians();
@@ -67,8 +76,10 @@ public final class PostgresComparison {
     }
 
     public static void main(String[] args) throws IOException {
-        List<Row> rows =
-                ROWS.stream().filter(row -> ONLY.matcher(row.name).find()).toList();
+        List<Row> rows = ROWS.stream()
+                .filter(row -> ONLY.matcher(row.name).find())
+                .filter(row -> RELEASE.isEmpty() || !row.instances.equals(CLIENT)) // release 0.7 has no clients
+                .toList();
         if (rows.isEmpty()) {
             throw new IllegalArgumentException("-Donly=" + ONLY + " matches none of the rows "
                     + ROWS.stream().map(Row::name).collect(Collectors.joining("; ")));
@@ -88,6 +99,11 @@ public final class PostgresComparison {
                 startPando(release, scratch.resolve("release"));
             }
             startPando(pando, scratch.resolve("pando"));
+            if (rows.stream().anyMatch(row -> row.instances.equals(CLIENT))) {
+                for (Instances side : sides) {
+                    side.startClient();
+                }
+            }
             warmUp(rows);
             for (Row row : rows) {
                 compare(row);
@@ -111,7 +127,7 @@ public final class PostgresComparison {
             String primary = i == 0 ? addresses.get(0) : distantPrimary; // each instance shares a zone with one server
             application.start("jdbc:postgresql://" + primary + "/postgres?user=postgres");
         }
-        application.createTables();
+        application.createTables("jdbc:postgresql://" + distantPrimary + "/postgres?user=postgres");
         sides.add(application);
     }
 
@@ -122,7 +138,7 @@ public final class PostgresComparison {
             application.start("jdbc:pando:" + scratch.resolve("member" + i) + "?election-timeout=3s&listen="
                     + addresses.get(i) + "&advertise=" + delayed(addresses.get(i)) + "&" + role);
         }
-        application.createTables();
+        application.createTables("jdbc:pando://" + delayed(addresses.get(0)) + "?");
         sides.add(application);
     }
 
@@ -137,7 +153,9 @@ public final class PostgresComparison {
     }
 
     private void warmUp(List<Row> rows) throws IOException {
-        for (int instance : ALL) { // an instance compiles its code sooner while it has all callers
+        List<Integer> used =
+                rows.stream().flatMap(row -> row.instances.stream()).distinct().toList();
+        for (int instance : used) { // an instance compiles its code sooner while it has all callers
             for (Instances side : sides) {
                 side.measure("pay", 12, List.of(instance), 2 * warmUpSeconds(side));
             }

@@ -38,9 +38,9 @@ final class ClientSession implements SessionChannel.Waits {
     private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     final CallLimits limits;
+    final MemberLink link;
 
     private final MemberLinks links;
-    private final MemberLink link;
     private final SessionChannel channel;
     private final ValueReader in;
     private final ValueWriter out;
@@ -198,19 +198,36 @@ final class ClientSession implements SessionChannel.Waits {
     /** Sends a request, and returns its response or throws its error. */
     <T extends @Nullable Object> T call(Operation operation, Risk risk, Request fields, Response<T> response)
             throws SQLException {
-        finishResponse();
         Risk taken = Risk.NONE; // the member runs only a complete request
         try {
-            introduceCall();
-            out.putConstant(operation);
-            fields.write(out);
-            out.flush();
+            send(operation, fields);
             taken = risk;
             readStatus();
             return response.read(in);
         } catch (IOException | OutOfMemoryError e) {
             throw fail(e, taken);
         }
+    }
+
+    /**
+     * Makes a request whose JDBC call must succeed even if the session has ended. The connection then stays open until
+     * its next request fails, because a pool discards a connection only after an error.
+     */
+    void callUnlessEnded(Operation operation, Request fields) {
+        try {
+            send(operation, fields);
+            readStatus();
+        } catch (IOException | SQLException e) {
+            endAfter(e);
+        }
+    }
+
+    private void send(Operation operation, Request fields) throws IOException {
+        finishResponse();
+        introduceCall();
+        out.putConstant(operation);
+        fields.write(out);
+        out.flush();
     }
 
     private void introduceCall() throws IOException {
@@ -242,17 +259,12 @@ final class ClientSession implements SessionChannel.Waits {
         }
     }
 
-    /**
-     * Returns the error of a call that has failed on the member. If the member has closed the connection too, this side
-     * follows. The application has not closed it, so the call reports the member's reason instead of that state.
-     */
+    /** Returns the error of a call that has failed on the member. If the member has closed the connection, so does this. */
     SQLException ofMember(SQLException error) {
-        if (channel.ending() == null || !String.valueOf(error.getSQLState()).startsWith("08")) {
-            return error;
+        if (channel.ending() != null && String.valueOf(error.getSQLState()).startsWith("08")) {
+            limits.closeFor(error);
         }
-        SQLException reported = Errors.reasonIfClosed(error);
-        limits.closeFor(reported);
-        return reported;
+        return error;
     }
 
     // Results
@@ -346,7 +358,7 @@ final class ClientSession implements SessionChannel.Waits {
     }
 
     /** Makes all later requests fail, and lets the member roll back. */
-    void endAfter(Throwable failure) {
+    private void endAfter(Throwable failure) {
         streaming = null;
         if (channel.ending() == null && !(failure instanceof GivenUp)) {
             Ending ending = new Ending(Ending.Cause.LOST, String.valueOf(failure.getMessage()));

@@ -41,6 +41,9 @@ public final class MemberLinks {
     /** The most commits that a member has reported to this process. */
     private final AtomicLong seenCommits = new AtomicLong();
 
+    /** The link on which each thread that runs a migration keeps the write lock. */
+    private final Map<Thread, MemberLink> migrations = new ConcurrentHashMap<>();
+
     // Guarded by this.
     private final Map<String, MemberLink> links = new HashMap<>();
     /** Null while there are no users. */
@@ -122,6 +125,19 @@ public final class MemberLinks {
         }
         cluster = ClusterId.UNKNOWN;
         seenCommits.set(0);
+    }
+
+    /** Notes that a connection keeps the write lock for the calling thread's migration, until the result is run. */
+    Runnable beginMigration(MemberLink link) {
+        Thread thread = Thread.currentThread();
+        migrations.put(thread, link);
+        return () -> migrations.remove(thread, link);
+    }
+
+    /** Returns whether the calling thread runs a migration whose lock does not cover the sessions of a link. */
+    boolean isMigratingElsewhere(MemberLink link) {
+        return !migrations.isEmpty()
+                && !migrations.getOrDefault(Thread.currentThread(), link).equals(link);
     }
 
     long seenCommits() {

@@ -4,6 +4,7 @@ import dev.pando.jdbc.internal.client.ClientSession.Request;
 import dev.pando.jdbc.internal.client.ClientSession.Response;
 import dev.pando.jdbc.internal.client.ClientSession.Risk;
 import dev.pando.jdbc.internal.connection.ConnectionOptions;
+import dev.pando.jdbc.internal.connection.Errors;
 import dev.pando.jdbc.internal.connection.MemberDatabase;
 import dev.pando.jdbc.internal.connection.StandInBackend;
 import dev.pando.jdbc.internal.wire.Fields;
@@ -63,6 +64,9 @@ public final class RemoteBackend extends StandInBackend {
 
     /** Whether the open transaction has changed the schema, so that a rollback changes it again. */
     private boolean hasDefined;
+
+    /** Ends what {@link MemberLinks#beginMigration} has begun. */
+    private Runnable endMigration = () -> {};
 
     private RemoteBackend(MemberLinks links, ClientSession session, ConnectionOptions options) throws SQLException {
         super(options, session.limits);
@@ -228,6 +232,10 @@ public final class RemoteBackend extends StandInBackend {
 
     /** In a transaction, the request also takes the next entries of a batch, so that each needs no round trip. */
     private @Nullable RemoteRows sendWrite(Compiled statement, List<@Nullable Object> values) throws SQLException {
+        if (links.isMigratingElsewhere(session.link)) {
+            throw Errors.conflict("This thread runs a migration, whose write lock is lost or is on another member. Run"
+                    + " the migration again.");
+        }
         Risk risk = transaction.startWrite();
         if (statement.parsed.kind() == ParsedSql.Kind.DEFINITION) {
             hasDefined = transaction.isOpen();
@@ -399,12 +407,10 @@ public final class RemoteBackend extends StandInBackend {
         if (!name.equals(MemberDatabase.KEEP_LOCK)) {
             return;
         }
-        try {
-            Request fields = out -> out.putFlag(Boolean.parseBoolean(value));
-            boolean unused = session.call(Operation.KEEP_LOCK, Risk.NONE, fields, _ -> true);
-        } catch (SQLException e) {
-            limits.closeFor(e); // the migration must not continue without the lock
-        }
+        boolean isOn = Boolean.parseBoolean(value);
+        endMigration.run();
+        endMigration = isOn ? links.beginMigration(session.link) : () -> {};
+        session.callUnlessEnded(Operation.KEEP_LOCK, out -> out.putFlag(isOn));
     }
 
     @Override
@@ -425,6 +431,7 @@ public final class RemoteBackend extends StandInBackend {
 
     @Override
     public void close() {
+        endMigration.run();
         try {
             session.close();
         } finally {

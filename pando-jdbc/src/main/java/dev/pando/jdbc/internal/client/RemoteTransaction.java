@@ -94,14 +94,12 @@ final class RemoteTransaction {
 
     /** See {@link Backend#beforeRollback}. Only a transaction that has written can have seen a commit that is lost. */
     void rollBack() throws SQLException {
-        boolean hasWritten = state == State.WRITTEN;
-        try {
-            sendRollback(/* isByApplication= */ true);
-        } catch (SQLException e) {
-            if (hasWritten) {
-                throw e;
-            }
+        if (state != State.WRITTEN || session.limits.closedBy() != null) {
+            end(/* isByApplication= */ true);
+            return;
         }
+        state = State.NONE;
+        boolean unused = session.call(Operation.ROLLBACK, ClientSession.Risk.NONE, out -> out.putFlag(true), _ -> true);
     }
 
     /**
@@ -109,19 +107,14 @@ final class RemoteTransaction {
      * this thread's next write on another connection for a deadlock.
      */
     void end() {
-        try {
-            sendRollback(/* isByApplication= */ false);
-        } catch (SQLException e) {
-            // The session has ended, and with it the transaction. The next call reports that.
-        }
+        end(/* isByApplication= */ false);
     }
 
-    private void sendRollback(boolean isByApplication) throws SQLException {
+    private void end(boolean isByApplication) {
         boolean isNeeded = isOnMember() && session.limits.closedBy() == null;
         state = State.NONE;
         if (isNeeded) {
-            boolean unused = session.call(
-                    Operation.ROLLBACK, ClientSession.Risk.NONE, out -> out.putFlag(isByApplication), _ -> true);
+            session.callUnlessEnded(Operation.ROLLBACK, out -> out.putFlag(isByApplication));
         }
     }
 

@@ -40,6 +40,7 @@ public final class Errors {
 
     private static final String CONFLICT = "40001";
     private static final String STOPPED = "57014";
+    private static final String CLOSED = "08003";
     private static final String UNAVAILABLE = "08006";
     private static final String UNKNOWN = "08007";
     private static final String PARTLY_DONE = "HY000";
@@ -173,7 +174,7 @@ public final class Errors {
     }
 
     /** Returns the error of a transaction that has changed nothing, and may succeed if it is run again. */
-    static SQLTransactionRollbackException conflict(String message) {
+    public static SQLTransactionRollbackException conflict(String message) {
         return new SQLTransactionRollbackException(message, CONFLICT, Codes.SQLITE_BUSY);
     }
 
@@ -300,12 +301,16 @@ public final class Errors {
 
     /** Returns the error of a call that has changed nothing, because its connection is being closed. */
     static SQLException closed(SQLException cause) {
-        return new SQLNonTransientConnectionException(cause.getMessage(), "08003", cause);
+        return new SQLNonTransientConnectionException(cause.getMessage(), CLOSED, cause);
     }
 
-    /** Returns the cause of an error from {@link #closed}, and any other error itself. */
-    public static SQLException reasonIfClosed(SQLException error) {
-        return "08003".equals(error.getSQLState()) && error.getCause() instanceof SQLException cause ? cause : error;
+    /** Returns why the member has ended a client's session, if that has stopped a call. Otherwise returns the error. */
+    public static SQLException forClient(SQLException error, CallLimits limits) {
+        SQLException closedBy = limits.closedBy();
+        boolean wasStopped = isStop(error)
+                || CLOSED.equals(error.getSQLState())
+                || (error instanceof SQLiteException && error.getErrorCode() == Codes.SQLITE_INTERRUPT);
+        return closedBy != null && wasStopped ? closedBy : error;
     }
 
     /** SQLite keeps a transaction after some failed commits, so the message says that this one is gone. */

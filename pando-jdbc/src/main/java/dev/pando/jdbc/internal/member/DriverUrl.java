@@ -30,6 +30,9 @@ public record DriverUrl(Location location, Map<String, String> member, Connectio
     /** Spring leaves a placeholder in a URL if it has no value for it. */
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}]*}");
 
+    /** A client ignores a password, which must not appear in the metadata either. */
+    private static final Pattern PASSWORD = Pattern.compile("(?i)(?<=[?&])password=[^&]*");
+
     /** Where a URL's database is. */
     public sealed interface Location permits Directory, MemoryName, RemoteDatabase {}
 
@@ -83,8 +86,8 @@ public record DriverUrl(Location location, Map<String, String> member, Connectio
         if (path.startsWith(RemoteDatabase.MARK)) {
             options.forEach(DriverUrl::requireUnit);
             RemoteDatabase remote = RemoteDatabase.takeFrom(path, options);
-            return new DriverUrl(
-                    remote, Map.of(), ConnectionOptions.parse(UrlPrefixes.REPORTED + rest, options, DEFAULTS));
+            String reported = UrlPrefixes.REPORTED + PASSWORD.matcher(rest).replaceAll("");
+            return new DriverUrl(remote, Map.of(), ConnectionOptions.parse(reported, options, DEFAULTS));
         }
         Optional<MemoryName> memory = MemoryName.parse(path, parameters, options);
         Location location = memory.isPresent() ? memory.get() : new Directory(UrlDirectory.parse(path));

@@ -2,6 +2,7 @@ package dev.pando.jdbc.internal.server;
 
 import dev.pando.jdbc.internal.connection.DriverBackend;
 import dev.pando.jdbc.internal.connection.DriverEnvironment;
+import dev.pando.jdbc.internal.connection.Errors;
 import dev.pando.jdbc.internal.connection.MemberDatabase;
 import dev.pando.jdbc.internal.server.ServedResults.Response;
 import dev.pando.jdbc.internal.wire.ErrorCodec;
@@ -67,7 +68,7 @@ final class ServedConnection {
         this.in = in;
         this.out = out;
         this.transaction = new ServedTransaction(backend, memory);
-        this.results = new ServedResults(environment, memory, out);
+        this.results = new ServedResults(environment, backend.limits, memory, out);
     }
 
     void noteSeen(long commits) {
@@ -228,7 +229,8 @@ final class ServedConnection {
                 transaction.afterWrite();
             }
         } catch (SQLException e) {
-            outcomes.add(new WriteOutcome(backend.counters(), 0, e, hasRolledBack.get()));
+            outcomes.add(
+                    new WriteOutcome(backend.counters(), 0, Errors.forClient(e, backend.limits), hasRolledBack.get()));
         }
         return responseOf(outcomes, rows);
     }

@@ -1,5 +1,6 @@
 package dev.pando.jdbc.internal.server;
 
+import dev.pando.jdbc.internal.connection.CallLimits;
 import dev.pando.jdbc.internal.connection.DriverEnvironment;
 import dev.pando.jdbc.internal.connection.Errors;
 import dev.pando.jdbc.internal.connection.SnapshotCursor;
@@ -40,6 +41,7 @@ final class ServedResults {
     private static final long UNKNOWN_COUNT = -1;
 
     private final DriverEnvironment environment;
+    private final CallLimits limits;
     private final SessionMemory memory;
     private final ValueWriter out;
 
@@ -65,7 +67,8 @@ final class ServedResults {
         void write() throws IOException;
     }
 
-    ServedResults(DriverEnvironment environment, SessionMemory memory, ValueWriter out) {
+    ServedResults(DriverEnvironment environment, CallLimits limits, SessionMemory memory, ValueWriter out) {
+        this.limits = limits;
         this.environment = environment;
         this.memory = memory;
         this.out = out;
@@ -138,7 +141,7 @@ final class ServedResults {
             out.putConstant(rows.hasReachedMaxRows() ? RowMark.END_AT_MAX_ROWS : RowMark.END);
         } catch (SQLException e) {
             out.putConstant(RowMark.ERROR);
-            ErrorCodec.putOptional(e, out);
+            ErrorCodec.putOptional(Errors.forClient(e, limits), out);
         }
         close(number);
     }

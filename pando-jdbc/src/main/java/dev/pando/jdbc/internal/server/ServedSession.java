@@ -200,7 +200,8 @@ final class ServedSession implements SessionChannel.Waits {
         out.putInt(open == null ? 0 : open.backend.commitsInCall());
         out.putLong(database.appliedCommits());
         ErrorCodec.putOptional(open == null ? null : open.backend.closedBy(), out);
-        ErrorCodec.putOptional(error, out);
+        ErrorCodec.putOptional(
+                error == null || open == null ? error : Errors.forClient(error, open.backend.limits), out);
         body.write();
         out.flush();
         isResponseOwed = false;

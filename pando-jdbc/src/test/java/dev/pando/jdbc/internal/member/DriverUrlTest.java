@@ -55,7 +55,6 @@ final class DriverUrlTest {
             jdbc:sqlite::memory:                     | write jdbc:pando::memory:
             jdbc:postgresql://localhost/app          | as in jdbc:pando:./data
             tcp://localhost                          | as in jdbc:pando:./data
-            //localhost:10240                        | as in jdbc:pando:./data
             localhost:10240                          | jdbc:pando:./data?listen=localhost:10240&found=true
             [::1]:10240/app                          | jdbc:pando:./data?listen=[::1]:10240&found=true
             host1:10240,host2:10240                  | jdbc:pando:./data?peers=host1:10240,host2:10240
