@@ -329,6 +329,15 @@ final class ServiceRoutesTest {
     }
 
     @Test
+    void offsetAndWholeValuesAreChecked() {
+        assertThat(post("rows", "{'table': 'balances', 'wholeValues': true}").json())
+                .isEqualTo(json("{'columns': ['key', 'value'], 'rows': [], 'more': false, 'next': null}"));
+        assertThat(post("rows", "{'table': 'balances', 'wholeValues': 1}").text())
+                .contains("'wholeValues' must be true or false.");
+        assertThat(post("sql", "{'sql': 'select 1', 'offset': -1}").text()).contains("'offset' must be");
+    }
+
+    @Test
     void documentDescribesEachRequestFromItsRecords() {
         OpenApi api = OpenApi.of(client);
         JsonNode echo = json("{'lines': [{'price': 1.5, 'count': 1}], 'at': '2027-01-01T00:00:00Z', 'colour': 'RED'}");

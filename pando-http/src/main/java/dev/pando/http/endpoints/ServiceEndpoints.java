@@ -30,6 +30,8 @@ import java.util.function.Function;
 final class ServiceEndpoints {
     static final List<String> QUERY_PARAMETERS = List.of("consistency", "waitMs", "changedFrom");
 
+    private static final String WHOLE_VALUES = "wholeValues";
+
     private final ServerContext context;
     private final Map<String, Served> services = new LinkedHashMap<>();
 
@@ -111,7 +113,7 @@ final class ServiceEndpoints {
     }
 
     private void readRows(Exchange exchange) {
-        browse(exchange, exchange.jsonBody("table", "prefix", "after", "before", "limit"), fields -> {
+        browse(exchange, exchange.jsonBody("table", "prefix", "after", "before", "limit", WHOLE_VALUES), fields -> {
             String after = fields.body().hasNonNull("after") ? fields.text("after") : "";
             String before = fields.body().hasNonNull("before") ? fields.text("before") : "";
             return Browse.rows(fields.text("table"), prefixOf(fields), after, before, limitOf(fields));
@@ -119,7 +121,10 @@ final class ServiceEndpoints {
     }
 
     private void runSql(Exchange exchange) {
-        browse(exchange, exchange.jsonBody("sql", "limit"), fields -> Browse.sql(fields.text("sql"), limitOf(fields)));
+        browse(exchange, exchange.jsonBody("sql", "offset", "limit", WHOLE_VALUES), fields -> {
+            long offset = fields.body().hasNonNull("offset") ? fields.number("offset", 0, Integer.MAX_VALUE) : 0;
+            return Browse.sql(fields.text("sql"), offset, limitOf(fields));
+        });
     }
 
     private static List<String> prefixOf(RequestFields fields) {
@@ -140,9 +145,9 @@ final class ServiceEndpoints {
 
     private void browse(
             Exchange exchange, CompletableFuture<ObjectNode> body, Function<RequestFields, Browse> request) {
-        CompletableFuture<JsonNode> page = body.thenCompose(fields -> {
+        CompletableFuture<JsonNode> page = body.thenApply(RequestFields::new).thenCompose(fields -> {
             Served served = named(exchange);
-            BuiltIn query = BuiltIn.browse(request.apply(new RequestFields(fields)));
+            BuiltIn query = BuiltIn.browse(request.apply(fields).withWholeValues(fields.flag(WHOLE_VALUES)));
             return context.read(exchange, served.calls.run(query, KeyRequests.consistency(exchange)));
         });
         exchange.then(

@@ -1,6 +1,7 @@
 package dev.pando.service.store;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 
 /**
@@ -12,10 +13,19 @@ import java.util.List;
  *
  * @param text a table's name for {@link Kind#ROWS}, or the statement for {@link Kind#SQL}
  * @param prefix the first parts of the keys to list, as text
- * @param after the position at which to continue, with its direction; empty for the first page
+ * @param after the position at which to continue, with its direction; empty for the first page. For {@link Kind#SQL},
+ *     it is the number of rows to skip.
  * @param limit the most rows to return
+ * @param wholeValues whether to truncate values only in a row that exceeds {@link RowPage#MAX_WHOLE_ROW_LENGTH}. The
+ *     JSON omits it if it is false, because a member of release 0.7 rejects it.
  */
-public record Browse(Kind kind, String text, List<String> prefix, String after, int limit) {
+public record Browse(
+        Kind kind,
+        String text,
+        List<String> prefix,
+        String after,
+        int limit,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean wholeValues) {
     public static final int DEFAULT_LIMIT = 100;
     public static final int MAX_LIMIT = 1_000;
 
@@ -39,6 +49,14 @@ public record Browse(Kind kind, String text, List<String> prefix, String after, 
             throw new IllegalArgumentException("The limit must be 1 to " + MAX_LIMIT + " rows, but was " + limit + ".");
         }
         prefix = List.copyOf(prefix);
+    }
+
+    private Browse(Kind kind, String text, List<String> prefix, String after, int limit) {
+        this(kind, text, prefix, after, limit, /* wholeValues= */ false);
+    }
+
+    public Browse withWholeValues(boolean areWhole) {
+        return new Browse(kind, text, prefix, after, limit, areWhole);
     }
 
     public static Browse tables() {
@@ -65,8 +83,21 @@ public record Browse(Kind kind, String text, List<String> prefix, String after, 
         return isBackward() ? after.substring(BACKWARD.length()) : after;
     }
 
+    /** Returns the position of a result that has no key, which is the number of rows before it. */
+    public long offset() {
+        if (!position().matches("[0-9]{0,15}")) {
+            throw invalidPosition();
+        }
+        return position().isEmpty() ? 0 : Long.parseLong(position());
+    }
+
     public static Browse sql(String statement, int limit) {
-        return new Browse(Kind.SQL, statement, List.of(), "", limit);
+        return sql(statement, 0, limit);
+    }
+
+    /** @param offset how many rows of the result to skip. The statement runs again for each page. */
+    public static Browse sql(String statement, long offset, int limit) {
+        return new Browse(Kind.SQL, statement, List.of(), offset == 0 ? "" : Long.toString(offset), limit);
     }
 
     public static Browse file(String after) {

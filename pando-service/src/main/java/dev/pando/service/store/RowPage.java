@@ -13,13 +13,16 @@ import org.jspecify.annotations.Nullable;
 
 /** The result of a {@link Browse}, which is bounded in rows and in size. Not thread-safe. */
 public final class RowPage {
-    /** A longer value is truncated. */
-    public static final int MAX_CELL_LENGTH = 32 << 10;
+    /** How many characters a row has before its values are truncated, with {@link Browse#wholeValues}. */
+    public static final int MAX_WHOLE_ROW_LENGTH = 4 << 20;
+
+    /** Otherwise, a longer value is truncated. */
+    private static final int MAX_CELL_LENGTH = 32 << 10;
 
     /** A page ends with the row that reaches this many characters. */
     private static final int MAX_LENGTH = 256 << 10;
 
-    /** What remains of each value once the page has reached that size. */
+    /** What remains of each value once the page, or a row of whole values, has reached its size. */
     private static final int LAST_CELL_LENGTH = 100;
 
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -27,12 +30,19 @@ public final class RowPage {
     private final ObjectNode json = NODES.objectNode();
     private final ArrayNode rows;
     private final int limit;
+    private final boolean hasWholeValues;
     private long length;
+    private long lengthBeforeRow;
 
     public RowPage(List<String> columns, int limit) {
+        this(columns, limit, /* hasWholeValues= */ false);
+    }
+
+    public RowPage(List<String> columns, int limit, boolean hasWholeValues) {
         columns.forEach(json.putArray("columns")::add);
         this.rows = json.putArray("rows");
         this.limit = limit;
+        this.hasWholeValues = hasWholeValues;
         json.put("more", false).putNull("next");
     }
 
@@ -46,11 +56,21 @@ public final class RowPage {
 
     public void beginRow() {
         rows.addArray();
+        lengthBeforeRow = length;
+    }
+
+    /** Returns the length beyond which the next value is truncated. */
+    public int maxCellLength() {
+        if (hasWholeValues) {
+            long rowLength = length - lengthBeforeRow;
+            return (int) Math.max(MAX_WHOLE_ROW_LENGTH - rowLength, LAST_CELL_LENGTH);
+        }
+        return length < MAX_LENGTH ? MAX_CELL_LENGTH : LAST_CELL_LENGTH;
     }
 
     /** Adds a value to the last row: null, a number, a text or a blob. */
     public void addCell(@Nullable Object value) {
-        int maxLength = length < MAX_LENGTH ? MAX_CELL_LENGTH : LAST_CELL_LENGTH;
+        int maxLength = maxCellLength();
         if (value instanceof String text) {
             addCell(text.length() <= maxLength ? NODES.textNode(text) : truncated(text, maxLength));
         } else if (value instanceof byte[] blob) {
@@ -70,7 +90,7 @@ public final class RowPage {
         addCell(NODES.textNode(text));
     }
 
-    /** Adds a value to the last row. Its size must be within {@link #MAX_CELL_LENGTH}. */
+    /** Adds a value to the last row. The caller bounds its size. */
     public void addCell(JsonNode value) {
         length += value.toString().length();
         ((ArrayNode) rows.get(rows.size() - 1)).add(value);
@@ -88,6 +108,11 @@ public final class RowPage {
      */
     public void next(@Nullable String position) {
         json.put("more", true).put("next", position);
+    }
+
+    /** Notes the columns that a prefix searches, in their order. */
+    public void keyColumns(List<String> names) {
+        names.forEach(json.putArray("keyColumns")::add);
     }
 
     public boolean hasMore() {

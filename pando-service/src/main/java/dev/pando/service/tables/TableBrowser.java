@@ -58,7 +58,7 @@ record TableBrowser(Map<String, TableCodec<?, ?>> codecs) {
         Iterator<Row> found = request.isBackward()
                 ? rows.scan(prefix, position, /* isDescending= */ true)
                 : rows.scan(position, KeyCodec.endOf(prefix), /* isDescending= */ false);
-        RowPage page = new RowPage(List.of("key", "value"), request.limit());
+        RowPage page = new RowPage(List.of("key", "value"), request.limit(), request.wholeValues());
         List<byte[]> keys = new ArrayList<>();
         while (found.hasNext() && !page.isFull()) {
             Row row = found.next();
@@ -110,8 +110,9 @@ record TableBrowser(Map<String, TableCodec<?, ?>> codecs) {
 
     private static void add(Row row, RowPage page) {
         page.beginRow();
+        boolean fits = row.value().length <= page.maxCellLength();
         page.addCell(ExactJson.treeOf(StoredKey.decode(row.key()).value()));
-        JsonNode value = row.value().length <= RowPage.MAX_CELL_LENGTH ? ExactJson.parse(row.value()) : null;
+        JsonNode value = fits ? ExactJson.parse(row.value()) : null;
         if (value != null && !isDeep(value)) {
             page.addCell(value);
         } else {

@@ -48,7 +48,7 @@ final class SqlBrowser {
         try {
             confine();
             return switch (request.kind()) {
-                case TABLES -> query(TABLES, request.limit());
+                case TABLES -> query(TABLES, request);
                 case ROWS -> rowsOf(request);
                 case SQL -> runStatement(request);
                 case FILE -> throw Browse.noFile();
@@ -64,7 +64,7 @@ final class SqlBrowser {
         link.connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LENGTH, MAX_SQL_VALUE_BYTES);
         link.connection.setLimit(SQLiteLimits.SQLITE_LIMIT_COLUMN, MAX_SQL_COLUMNS);
         link.connection.setLimit(SQLiteLimits.SQLITE_LIMIT_LIKE_PATTERN_LENGTH, MAX_PATTERN_BYTES);
-        return query(sql, request.limit());
+        return query(sql, request);
     }
 
     private void confine() throws SQLException {
@@ -112,25 +112,29 @@ final class SqlBrowser {
                         + " Only the service's commands can change its data.");
     }
 
-    private RowPage query(String sql, int limit) throws SQLException {
+    private RowPage query(String sql, Browse request) throws SQLException {
+        long offset = request.offset();
         try (PreparedStatement statement = link.connection.prepareStatement(sql)) {
             boolean hasResult = statement.execute();
             if (!hasResult) {
                 throw onlyReads();
             }
-            return pageOf(statement.getResultSet(), limit);
+            return pageOf(statement.getResultSet(), offset, request.limit(), request.wholeValues());
         }
     }
 
-    static RowPage pageOf(ResultSet rows, int limit) throws SQLException {
+    /** Skips {@code offset} rows, and reads a page of those that follow. */
+    static RowPage pageOf(ResultSet rows, long offset, int limit, boolean hasWholeValues) throws SQLException {
         int columns = rows.getMetaData().getColumnCount();
-        RowPage page = new RowPage(labelsOf(rows, columns), limit);
-        while (rows.next()) {
+        RowPage page = new RowPage(labelsOf(rows, columns), limit, hasWholeValues);
+        for (long number = 0; rows.next(); number++) {
             if (page.isFull()) {
                 page.next(null);
                 break;
             }
-            addRow(rows, columns, page);
+            if (number >= offset) {
+                addRow(rows, columns, page);
+            }
         }
         return page;
     }

@@ -35,13 +35,17 @@ final class TableRows {
     RowPage read() throws SQLException {
         List<String> primaryKey = columns("WHERE pk > 0 ORDER BY pk");
         List<String> order = uniqueOrder();
-        restrictToPrefix(primaryKey.isEmpty() ? order : primaryKey);
-        return order.isEmpty() ? readByOffset() : readByKey(order);
+        restrictToPrefix(
+                primaryKey.isEmpty()
+                        ? order
+                        : primaryKey.stream().map(SqlText::quote).toList());
+        RowPage page = order.isEmpty() ? readByOffset() : readByKey(order);
+        page.keyColumns(primaryKey.isEmpty() ? order : primaryKey); // without a primary key, the order is the row id
+        return page;
     }
 
     private List<String> columns(String clauses) throws SQLException {
-        return link.query(
-                "SELECT name FROM pragma_table_xinfo(?) " + clauses, row -> SqlText.quote(row.getString(1)), table);
+        return link.query("SELECT name FROM pragma_table_xinfo(?) " + clauses, row -> row.getString(1), table);
     }
 
     /** Returns the columns that identify a row. It prefers the row id, because a primary key beside one may be null. */
@@ -60,7 +64,7 @@ final class TableRows {
         }
         List<String> taken = columns("");
         return Stream.of("rowid", "_rowid_", "oid")
-                .filter(alias -> taken.stream().noneMatch(SqlText.quote(alias)::equalsIgnoreCase))
+                .filter(alias -> taken.stream().noneMatch(alias::equalsIgnoreCase))
                 .limit(1)
                 .toList();
     }
@@ -102,10 +106,7 @@ final class TableRows {
     }
 
     private RowPage readByOffset() throws SQLException {
-        if (!request.position().matches("[0-9]{0,15}")) {
-            throw request.invalidPosition();
-        }
-        long position = request.position().isEmpty() ? 0 : Long.parseLong(request.position());
+        long position = request.offset();
         if (!request.isBackward()) {
             return readByOffset(position, request.limit());
         }
@@ -122,7 +123,7 @@ final class TableRows {
     private RowPage readByOffset(long offset, int count) throws SQLException {
         try (PreparedStatement statement = select("*", " LIMIT -1 OFFSET " + offset)) {
             ResultSet rows = run(statement);
-            RowPage page = SqlBrowser.pageOf(rows, count);
+            RowPage page = SqlBrowser.pageOf(rows, 0, count, request.wholeValues());
             if (page.hasMore()) {
                 page.next(Long.toString(offset + page.size()));
             }
@@ -150,7 +151,7 @@ final class TableRows {
                 select("*, " + key, " ORDER BY " + String.join(direction + ", ", order) + direction)) {
             ResultSet rows = run(statement);
             int columns = rows.getMetaData().getColumnCount() - order.size();
-            RowPage page = new RowPage(SqlBrowser.labelsOf(rows, columns), request.limit());
+            RowPage page = new RowPage(SqlBrowser.labelsOf(rows, columns), request.limit(), request.wholeValues());
             List<String> positions = new ArrayList<>();
             boolean hasRow = rows.next();
             for (; hasRow && !page.isFull(); hasRow = rows.next()) {

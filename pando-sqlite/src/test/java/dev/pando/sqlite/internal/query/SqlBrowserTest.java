@@ -85,10 +85,8 @@ final class SqlBrowserTest {
     void browserListsTablesAndPagesThroughRows(boolean isTransactional) {
         start(isTransactional);
 
-        JsonNode first =
-                begin(new Browse(Browse.Kind.ROWS, "notes", List.of(), "", 2)).join();
-        JsonNode rest = begin(new Browse(
-                        Browse.Kind.ROWS, "notes", List.of(), first.path("next").asText(), 2))
+        JsonNode first = begin(Browse.rows("notes", List.of(), "", "", 2)).join();
+        JsonNode rest = begin(Browse.rows("notes", List.of(), first.path("next").asText(), "", 2))
                 .join();
 
         assertThat(begin(Browse.tables()).join().path("rows")).hasToString("[[\"notes\"],[\"pando_migrations\"]]");
@@ -135,6 +133,40 @@ final class SqlBrowserTest {
         assertThat(large.toString().length()).isLessThan(300_000);
         assertThatThrownBy(() -> sql("SELECT hex(zeroblob(600000))")).hasMessageContaining("too big");
         assertThatThrownBy(() -> sql("SELECT 1" + ", 1".repeat(200))).hasMessageContaining("too many columns");
+    }
+
+    @Test
+    void resultContinuesAtAnOffset() {
+        start(/* isTransactional= */ true);
+
+        assertThat(begin(Browse.sql(ENDLESS + "SELECT i FROM n", 300, 2)).join())
+                .hasToString("{\"columns\":[\"i\"],\"rows\":[[301],[302]],\"more\":true,\"next\":null}");
+        assertThat(begin(Browse.sql("SELECT id FROM notes", 4, 2)).join())
+                .hasToString("{\"columns\":[\"id\"],\"rows\":[],\"more\":false,\"next\":null}");
+    }
+
+    @Test
+    void wholeValuesAreTruncatedOnlyOnceTheirRowIsFull() {
+        start(/* isTransactional= */ true);
+        String sixMillionZeros = "SELECT z, z, z, z, z, z FROM n, (SELECT hex(zeroblob(500000)) AS z)";
+
+        JsonNode page = begin(Browse.sql(ENDLESS + sixMillionZeros, 10).withWholeValues(true))
+                .join();
+
+        assertThat(page.path("rows")).hasSize(1);
+        assertThat(page.at("/rows/0"))
+                .map(cell -> (cell.isTextual() ? cell : cell.path("truncated"))
+                        .asText()
+                        .length())
+                .containsExactly(1_000_000, 1_000_000, 1_000_000, 1_000_000, 194_296, 100);
+    }
+
+    @Test
+    void ordinaryRequestHasOnlyTheFieldsThatEarlierReleasesAccept() {
+        start(/* isTransactional= */ true);
+
+        assertThat(BuiltIn.browse(Browse.sql("SELECT 1", 1)).arguments())
+                .hasToString("{\"kind\":\"SQL\",\"text\":\"SELECT 1\",\"prefix\":[],\"after\":\"\",\"limit\":1}");
     }
 
     @Test

@@ -99,6 +99,15 @@ final class TableRowsTest {
     }
 
     @Test
+    void pageNamesTheColumnsThatAPrefixSearches(@TempDir Path dir) {
+        start(dir, "CREATE TABLE t (name, n, PRIMARY KEY (n, name)); CREATE TABLE r (x); CREATE VIEW v AS SELECT 1");
+
+        assertThat(List.of("t", "r", "v"))
+                .map(table -> page(table, List.of(), "", "").path("keyColumns").toString())
+                .containsExactly("[\"n\",\"name\"]", "[\"rowid\"]", "[]");
+    }
+
+    @Test
     void keysThatDifferOnlyInCaseOrAreNoUtf8EachAppearOnce(@TempDir Path dir) {
         start(
                 dir,
