@@ -10,6 +10,7 @@ import com.example.Shop.Place;
 import com.example.Shop.Remind;
 import com.example.Shop.Restock;
 import com.example.Shop.Stock;
+import dev.pando.CommandRejectedException;
 import dev.pando.service.Handlers;
 import dev.pando.service.Page;
 import dev.pando.sqlite.Sqlite;
@@ -81,13 +82,20 @@ public final class SqlShop {
     private static Page<Order> listOrders(Connection db, ListOrders list) throws SQLException {
         String select = "SELECT id, item, count FROM orders WHERE customer = ? AND id < ? ORDER BY id DESC LIMIT 20";
         List<Order> orders = new ArrayList<>();
-        ResultSet rows =
-                run(db, select, list.customer(), list.token().map(Long::valueOf).orElse(Long.MAX_VALUE));
+        ResultSet rows = run(db, select, list.customer(), idIn(list.token().orElse("")));
         while (rows.next()) {
             orders.add(new Order(rows.getLong("id"), rows.getString("item"), rows.getInt("count"), list.customer()));
         }
         return new Page<>(
                 orders, orders.stream().skip(19).map(last -> "" + last.id()).findAny());
+    }
+
+    /** A token is the id of the previous page's last order. As for tables, an empty one selects the first page. */
+    private static long idIn(String token) {
+        if (!token.matches("[0-9]{0,18}")) {
+            throw new CommandRejectedException("The token is invalid. Use the 'next' of the previous page.");
+        }
+        return token.isEmpty() ? Long.MAX_VALUE : Long.parseLong(token);
     }
 
     /** Runs a statement, and returns its rows if it has any. A library such as JDBI can replace this method. */
