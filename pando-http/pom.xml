@@ -105,9 +105,13 @@
   </build>
 
   <profiles>
-    <!-- Adds the console's tests, which need an installed Chromium. -->
+    <!-- Adds the console's tests, which need an installed Chromium, and the example that they serve. -->
     <profile>
       <id>full</id>
+      <properties>
+        <!-- The example's errors have no serialVersionUID. -->
+        <pando.xlint>all,-processing,-serial</pando.xlint>
+      </properties>
       <dependencies>
         <dependency>
           <groupId>com.microsoft.playwright</groupId>
@@ -135,6 +139,7 @@
                 <configuration>
                   <sources>
                     <source>src/browser/java</source>
+                    <source>../examples/shop/src/main/java</source>
                   </sources>
                 </configuration>
               </execution>

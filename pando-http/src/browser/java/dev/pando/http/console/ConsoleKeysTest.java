@@ -103,6 +103,45 @@ final class ConsoleKeysTest {
     }
 
     @Test
+    void prefixAndPageSurviveAReloadAFailedTurnAndBack() {
+        IntStream.range(10, 55).forEach(i -> put("a&b +%/" + i, ""));
+        put("A", "");
+        open();
+        page.getByPlaceholder("Key prefix").pressSequentially("a&b");
+        assertThat(keys()).hasText(numbered(10, 30));
+        button("Next").click();
+        assertThat(keys()).hasText(numbered(30, 50));
+
+        page.reload();
+        assertThat(note()).hasText("Keys 21 to 40, and more follow.");
+        assertThat(page.getByPlaceholder("Key prefix")).hasValue("a&b");
+
+        page.context().setOffline(true);
+        button("Next").click();
+        assertThat(note()).containsText("Cannot turn the page.");
+        assertThat(keys()).hasText(numbered(30, 50));
+        page.context().setOffline(false);
+
+        page.goBack();
+        assertThat(keys()).hasText(numbered(10, 30));
+        page.goBack();
+        assertThat(keys().first()).hasText("A");
+        assertThat(page.getByPlaceholder("Key prefix")).isEmpty();
+        chromium.discardErrors("ERR_INTERNET_DISCONNECTED");
+    }
+
+    @Test
+    void focusStaysInTheSectionWhenItsKeyIsRemoved() {
+        put("colour", "green");
+        open();
+        button("colour").focus();
+
+        map.remove("colour");
+
+        assertThat(page.locator("#keys")).isFocused();
+    }
+
+    @Test
     void valuesAreShownAsTextJsonOrHexAndStayText() {
         put("<img src=x>\u202e", "<script>one</script>\n\ttwo\u202e");
         put("json", "{\"id\":12345678901234567890,\"2\":[ ],\"1\":[\"a,\\\":{\"]}");
@@ -126,6 +165,9 @@ final class ConsoleKeysTest {
                         "0000  89 50 4e 47 00" + " ".repeat(35) + ".PNG.",
                         "x".repeat(65_536));
         assertThat(page.locator(".viewer").last()).containsText("Only the start is shown");
+        button("Show all").click();
+        assertThat(page.locator(".viewer pre").last().textContent()).isEqualTo("x".repeat(70_000));
+        assertThat(page.locator(".viewer pre").last()).isFocused();
         assertThat(page.locator("#keys img, #keys script")).hasCount(0);
 
         Locator json = page.locator(".viewer").nth(1);
@@ -178,7 +220,7 @@ final class ConsoleKeysTest {
     }
 
     private Locator note() {
-        return page.locator("#keys-note");
+        return page.locator("#keys [role=status]");
     }
 
     private Locator button(String name) {

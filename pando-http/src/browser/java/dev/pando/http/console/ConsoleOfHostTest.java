@@ -64,6 +64,8 @@ final class ConsoleOfHostTest {
             assertThat(page.locator("#groups tbody td").first()).hasText("The replica is stopped.");
             button(page, "Next").click();
             assertThat(names).hasText(namesOf(IntStream.range(24, 49)));
+            page.reload();
+            assertThat(names).hasText(namesOf(IntStream.range(24, 49)));
             button(page, "Previous").click();
             assertThat(names.first()).hasText(name(3));
 
@@ -79,6 +81,10 @@ final class ConsoleOfHostTest {
             assertThat(page.locator("#group")).hasText("Groups / " + name(1_999));
             assertThat(page.locator("#keys .key")).hasText("colour");
             assertThat(page.locator("#add-member")).isHidden();
+            page.goBack();
+            assertThat(names).hasText(namesOf(IntStream.of(1_999)));
+            page.goForward();
+            assertThat(page.locator("#keys .key")).hasText("colour");
             assertThat(chromium.errors()).isEmpty();
 
             chosen.close();

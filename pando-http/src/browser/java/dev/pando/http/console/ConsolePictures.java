@@ -92,16 +92,22 @@ final class ConsolePictures {
     }
 
     static void takeService(Chromium chromium, Path file) {
-        try (ServedBank served = new ServedBank()) {
-            Page page = chromium.open(served.server.uri().toString(), WIDTH, 3 * HEIGHT, ColorScheme.LIGHT);
-            page.getByText("Show tables").click();
-            page.locator("#data table").waitFor();
-            page.locator("#call textarea").fill("{\"account\": \"ann\"}");
-            page.locator("#call button").click();
-            page.locator("#call output").getByText("100").waitFor();
+        try (ServedShop served = new ServedShop(ServedShop.Storage.SQLITE)) {
+            served.placeOrders(2);
+            Page page = chromium.open(served.url(), WIDTH, 3 * HEIGHT, ColorScheme.LIGHT);
+            ServicePage console = new ServicePage(page);
+            console.showTables();
+            console.button("#agenda", "Show list").click();
+            console.submit("place", "{\"item\": \"tea\", \"count\": 10, \"customer\": \"bob@example.com\"}");
+            console.confirm();
+            console.result().getByText("out-of-stock").waitFor();
+            page.locator("#service tr[data-key=place] [data-label=Errors]")
+                    .getByText("1")
+                    .waitFor();
+            page.waitForFunction("() => !document.querySelector('[aria-busy]')");
             page.mouse().move(0, 0);
             BoundingBox first = Objects.requireNonNull(page.locator("#service").boundingBox());
-            BoundingBox last = Objects.requireNonNull(page.locator("#data").boundingBox());
+            BoundingBox last = Objects.requireNonNull(page.locator("#agenda").boundingBox());
             page.screenshot(new Page.ScreenshotOptions()
                     .setPath(file)
                     .setClip(0, first.y - MARGIN, WIDTH, last.y + last.height - first.y + 2 * MARGIN));

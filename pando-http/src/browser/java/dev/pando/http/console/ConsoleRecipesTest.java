@@ -64,6 +64,10 @@ final class ConsoleRecipesTest {
         assertCells("#locks tbody tr > :not(.number)", "z<b>&28", "<img>␊", "–");
         page.locator("#lock-prefix").fill("s");
         assertCells("#locks tbody th", "scheduler");
+
+        page.goBack();
+        page.reload();
+        assertCells("#locks tbody th", "z<b>&28");
     }
 
     @Test
@@ -76,6 +80,7 @@ final class ConsoleRecipesTest {
         assertCells("#queues tbody tr > *", "<i>a/b?", "6", "3", "1", "2", "2");
 
         page.locator("#queues td button").press("Enter");
+        page.reload();
         assertCells("#dead-letters h2", "Dead letters of <i>a/b?");
         assertCells("#dead-letters tbody th", "Reminder to <user1@example.com>", "Reminder to <user2@example.com>");
         assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(PHONE_WIDTH);

@@ -35,10 +35,12 @@ import org.junit.jupiter.api.io.TempDir;
 final class ConsoleServicesTest {
     private final Chromium chromium;
     private final Page page;
+    private final ServicePage console;
 
     ConsoleServicesTest(Chromium chromium) {
         this.chromium = chromium;
         this.page = chromium.blank(new Browser.NewContextOptions());
+        this.console = new ServicePage(page);
     }
 
     @AfterEach
@@ -73,7 +75,7 @@ final class ConsoleServicesTest {
             IntStream.range(10, 28).forEach(i -> served.bank.submit(new Bank.Deposit("z" + i, i)));
             page.navigate(served.server.uri().toString());
 
-            page.getByText("Show tables").click();
+            console.showTables();
 
             assertCells("#data tbody tr:first-child td", "<img src=x>␊", "9223372036854775807");
             assertThat(page.locator("#data .editor")).isHidden();
@@ -101,9 +103,9 @@ final class ConsoleServicesTest {
                 HttpServer server = HttpServer.start(member, ":0", service)) {
             page.navigate(server.uri().toString());
 
-            runSql("DELETE FROM notes");
+            console.runSql("DELETE FROM notes");
             assertThat(page.locator("#data [role=status]")).hasClass("trouble");
-            runSql("SELECT text AS '<i>' -- a comment\nFROM notes");
+            console.runSql("SELECT text AS '<i>' -- a comment\nFROM notes");
             assertCells("#data th, #data td", "<i>", "<b>hi</b>");
             page.getByText("Schema").click();
             assertThat(page.locator("#data pre")).hasText("CREATE TABLE notes (text TEXT);");
@@ -150,13 +152,12 @@ final class ConsoleServicesTest {
                     .fill("{\"note\": {\"<b>text</b>\": \"<img src=x>\", \"id\": 9007199254740993}}");
             page.locator("#call button").click();
             page.locator("dialog").getByText("Cancel").click();
-            page.getByText("Show tables").click();
+            console.showTables();
             assertThat(page.locator("#data [role=status]")).hasText("0 rows.");
 
             page.locator("#call button").click();
             page.locator("dialog [type=submit]").click();
             assertThat(page.locator("#call output")).containsText("\"<img src=x>\", \"id\": 9007199254740993");
-            page.getByText("Show tables").click();
 
             assertCells("#data th", "key", "<b>text</b>", "id");
             assertCells("#data td", "9007199254740993", "<img src=x>", "9007199254740993");
@@ -187,8 +188,32 @@ final class ConsoleServicesTest {
         }
     }
 
-    private void runSql(String statement) {
-        page.locator("#data textarea").fill(statement);
-        page.locator("#data textarea").press("Control+Enter");
+    @Test
+    void eachServiceShowsOnlyItsOwnRowsAndSurvivesAReload() {
+        Service bank = Bank.named("bank");
+        Service other = Bank.named("other");
+        try (Member member = Bank.handlersOf(other)
+                        .register(Bank.handlersOf(bank).register(Raft.options()))
+                        .ephemeral()
+                        .start(":0");
+                HttpServer server = HttpServer.options().services(bank, other).start(member, ":0")) {
+            bank.of(member).submit(new Bank.Deposit("ann", 1));
+            other.of(member).submit(new Bank.Deposit("bob", 2));
+            page.navigate(server.uri().toString());
+            console.showTables();
+            assertCells("#data td", "ann", "1");
+
+            page.locator("#service select").selectOption("other");
+            assertThat(console.cells().count()).isZero();
+            console.showTables();
+            assertCells("#data td", "bob", "2");
+            page.reload();
+            assertCells("#data td", "bob", "2");
+
+            page.goBack();
+            page.goBack();
+            assertCells("#data td", "ann", "1");
+            page.context().close();
+        }
     }
 }

@@ -301,10 +301,10 @@ final class ConsoleStatesTest {
         member.overrideStatus("{\"map\": \"seats\"}");
         open(member);
 
-        assertThat(page.locator("#keys-note")).hasText("Cannot read the keys. The map is restoring.");
+        assertThat(page.locator("#keys [role=status]")).hasText("Cannot read the keys. The map is restoring.");
 
         member.overrideStatus("{\"canCommit\": false}");
-        assertThat(page.locator("#keys-note"))
+        assertThat(page.locator("#keys [role=status]"))
                 .hasText("Cannot read the keys. The cluster has no leader with a quorum.");
         page.navigate("about:blank");
         chromium.discardErrors("503");
@@ -505,7 +505,7 @@ final class ConsoleStatesTest {
     }
 
     @Test
-    void theTokenIsAskedForAndSent() {
+    void theTokenIsAskedForAndAWrongOneIsReported() {
         FakeMember member = threeVoters();
         member.token("correct horse battery");
         open(member);
@@ -513,7 +513,11 @@ final class ConsoleStatesTest {
         assertThat(verdict()).hasText("This member requires a token");
         page.keyboard().type("a wrong one");
         page.keyboard().press("Enter");
-        assertThat(page.getByRole(AriaRole.DIALOG)).hasCount(1);
+        assertThat(page.locator("dialog [role=alert]")).hasText("The token was not accepted. It is missing or wrong.");
+        page.locator("dialog input").fill("“quoted”");
+        page.keyboard().press("Enter");
+        assertThat(page.locator("dialog [role=alert]"))
+                .hasText("The token was not accepted. It has characters that no token can have.");
         page.keyboard().type("correct horse battery");
         page.keyboard().press("Enter");
 

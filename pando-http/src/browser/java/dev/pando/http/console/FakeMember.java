@@ -136,7 +136,7 @@ final class FakeMember {
                     route,
                     401,
                     "application/problem+json",
-                    "{\"title\": \"A token is needed\", \"detail\": \"None was sent.\"}");
+                    "{\"title\": \"A token is needed\", \"detail\": \"It is missing or wrong.\"}");
         } else {
             switch (path) {
                 case "status" -> fulfil(route, 200, "application/json", nextStatus());

@@ -2,7 +2,7 @@
 
 import { UNAUTHORIZED } from "./api.js";
 import { say, set } from "./dom.js";
-import { printable } from "./payload.js";
+import { printable } from "./text.js";
 
 const FORBIDDEN = 403;
 

@@ -5,26 +5,45 @@ export const ROOT = new URL(".", import.meta.url).pathname;
 
 const TOKEN = ROOT === "/" ? "pando-token" : `pando-token:${ROOT}`; // one origin may serve several clusters
 const READ_LIMIT_MS = 8_000;
-export const UNAUTHORIZED = 401;
 const ORDER_LIMIT_MS = 120_000;
+export const UNAUTHORIZED = 401;
+const TOO_MANY_TOKENS = /\/too-many-requests$/;
 
 /** The group that this page shows if a host serves it; otherwise null. */
 export const group = /^groups\/([^/]+)\/$/.exec(location.pathname.slice(ROOT.length))?.[1] ?? null;
 
-const BASE = group === null ? ROOT : location.pathname;
+/** The path under which the API of this page's member or host is served. */
+export const BASE = group === null ? ROOT : location.pathname;
 
 /** A failed request, with the server's problem details. `status` is 0 if there was no response. */
 export class Problem extends Error {
-  constructor({ status = 0, title, detail = "", whatToDo = "", mayHaveTakenEffect = false, credential = "token" }) {
+  constructor({ status = 0, type = "", title, detail = "", whatToDo = "", mayHaveTakenEffect = false, credential = "token", error, fields }) {
     super(detail || title);
-    Object.assign(this, { status, title, detail, whatToDo, mayHaveTakenEffect, credential });
+    Object.assign(this, { status, type, title, detail, whatToDo, mayHaveTakenEffect, credential, error, fields });
   }
 }
 
 /** The bearer token, kept until the tab is closed. */
 export const token = {
+  /** Why the latest token was rejected; null if it was not. */
+  rejection: null,
+
   get: () => sessionStorage.getItem(TOKEN),
-  set: (value) => (value ? sessionStorage.setItem(TOKEN, value) : sessionStorage.removeItem(TOKEN)),
+
+  set(value) {
+    if (/[^\x20-\xff]/.test(value)) {
+      this.reject("It has characters that no token can have.");
+      return;
+    }
+    this.rejection = null;
+    sessionStorage.setItem(TOKEN, value);
+  },
+
+  /** Forgets the token, because resending a wrong one every second would make the server throttle this client. */
+  reject(reason) {
+    this.rejection = reason;
+    sessionStorage.removeItem(TOKEN);
+  },
 };
 
 /** What the credential permits, according to the latest response. */
@@ -37,7 +56,7 @@ export const clusterStatus = () => json("GET", "status");
 export const ownStatus = () => json("GET", "status?local=true");
 
 /** Fetches the events that follow the given event id. */
-export const eventsAfter = async (id) => (await all(await send("GET", "events", null, { "Last-Event-ID": id }), 4 << 20)).found;
+export const eventsAfter = async (id) => (await all(await send("GET", "events", { headers: { "Last-Event-ID": id } }), 4 << 20)).found;
 
 /** Fetches a page of the map's entries: those with the prefix that follow the key `after`, if one is given. */
 export const keys = (map, prefix, after, limit) => json("GET", `keys?${new URLSearchParams({ map, prefix, limit, ...(after === undefined ? {} : { after }) })}`);
@@ -50,13 +69,13 @@ export async function listing(path, field, query = {}) {
 
 export const serviceList = async () => (await json("GET", "services")).services;
 export const tablesOf = (service) => page("GET", service, "tables");
-export const rowsOf = (service, request) => page("POST", service, "rows", request);
-export const runSql = (service, sql, limit) => page("POST", service, "sql", { sql, limit });
+export const rowsOf = (service, request) => page("POST", service, "rows", { ...request, wholeValues: true });
+export const runSql = (service, sql, offset, limit) => page("POST", service, "sql", { sql, offset, limit, wholeValues: true });
+export const agendaOf = (service, after, limit) => page("GET", service, `agenda?${new URLSearchParams({ after, limit })}`);
 
 /** Fetches a page of a service's data. */
 async function page(method, service, path, body) {
-  const response = await send(method, `services/${encodeURIComponent(service)}/${path}`, body);
-  return parseExactly(await response.text());
+  return parseExactly(await text(method, `services/${encodeURIComponent(service)}/${path}`, { body, isRead: true }));
 }
 
 /** Parses JSON so that its numbers keep their digits, where the browser supports that. */
@@ -64,11 +83,14 @@ export function parseExactly(text) {
   return JSON.parse(text, (key, value, context) => (typeof value === "number" && JSON.rawJSON ? JSON.rawJSON(context.source) : value));
 }
 
-/** Runs a query, or a command with a request key. The JSON stays text in both directions, so that no digit is lost. */
-export async function call(service, { kind, name }, text, key) {
-  const path = `services/${encodeURIComponent(service)}/${kind === "query" ? "queries" : "commands"}/${encodeURIComponent(name)}`;
-  return (await send("POST", path, text || "{}", key ? { "Idempotency-Key": key } : {})).text();
-}
+/** Runs a query. The JSON stays text in both directions, so that no digit is lost. */
+export const runQuery = ({ service, name, json }) => text("POST", requestPath(service, "queries", name), { body: json || "{}", isRead: true });
+
+/** Like `runQuery`, for a command with its request key. */
+export const runCommand = ({ service, name, json, key }) =>
+  text("POST", requestPath(service, "commands", name), { body: json || "{}", headers: { "Idempotency-Key": key } });
+
+const requestPath = (service, kind, name) => `services/${encodeURIComponent(service)}/${kind}/${encodeURIComponent(name)}`;
 
 export const hostStatus = () => json("GET", "status");
 
@@ -93,11 +115,20 @@ export async function entries(from, limit, maxBytes) {
 }
 
 async function json(method, path, body) {
-  const response = await send(method, path, body);
-  return response.status === 204 ? null : response.json();
+  return JSON.parse((await text(method, path, { body })) || "null");
 }
 
-async function send(method, path, body, headers = {}) {
+async function text(method, path, options) {
+  const response = await send(method, path, options);
+  return response.text().catch(() => {
+    throw unanswered(options.isRead ?? method === "GET");
+  });
+}
+
+/** @param {{body?: object | string, headers?: object, isRead?: boolean}} options a read has no effect, whatever its method */
+async function send(method, path, options = {}) {
+  const { body, isRead = method === "GET" } = options;
+  const headers = { ...options.headers };
   const sentToken = token.get();
   if (sentToken) {
     headers.Authorization = `Bearer ${sentToken}`;
@@ -115,30 +146,36 @@ async function send(method, path, body, headers = {}) {
       cache: "no-store",
     });
   } catch {
-    throw new Problem({
-      title: "The member did not respond",
-      detail: "The member is not running, or is unreachable from this browser.",
-      mayHaveTakenEffect: method !== "GET",
-    });
-  }
-  if (response.status === UNAUTHORIZED) {
-    if (token.get() && token.get() !== sentToken) {
-      return send(method, path, body, headers); // the user entered a token while this request was in flight
-    }
-    token.set(null); // resending a wrong token every second would make the server throttle this client
+    throw unanswered(isRead);
   }
   if (response.headers.has("Pando-Access")) {
     access.readOnly = response.headers.get("Pando-Access") === "read";
   }
-  if (!response.ok) {
-    throw await problem(response, method);
+  if (response.ok) {
+    return response;
   }
-  return response;
+  const problem = await problemOf(response, isRead);
+  const isOfToken = problem.status === UNAUTHORIZED || TOO_MANY_TOKENS.test(problem.type);
+  if (isOfToken && token.get()) {
+    if (token.get() !== sentToken) {
+      return send(method, path, options); // the user entered a token while this request was in flight
+    }
+    token.reject(problem.message);
+  }
+  throw problem;
 }
 
-async function problem(response, method) {
-  const told = await response.json().catch(() => ({}));
-  const mayHaveTakenEffect = response.status >= 500 && !told.type && method !== "GET"; // the error is a proxy's
+function unanswered(isRead) {
+  return new Problem({
+    title: "The member did not respond",
+    detail: "The member is not running, or is unreachable from this browser.",
+    mayHaveTakenEffect: !isRead,
+  });
+}
+
+async function problemOf(response, isRead) {
+  const told = await response.text().then(parseExactly).catch(() => ({}));
+  const mayHaveTakenEffect = response.status >= 500 && !told.type && !isRead; // the error is a proxy's
   return new Problem({ title: `The member returned HTTP status ${response.status}`, mayHaveTakenEffect, ...told, status: response.status });
 }
 

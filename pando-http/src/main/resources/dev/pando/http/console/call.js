@@ -1,33 +1,41 @@
 // The form that runs a service's query or command. It offers only those that the caller's role allows.
 
-import { call, parseExactly } from "./api.js";
-import { confirmOrder, inWords } from "./dialogs.js";
-import { say, set, submitOnControlEnter } from "./dom.js";
-import { printable, printableLines } from "./payload.js";
+import { runQuery } from "./api.js";
+import { confirmCommand, describeOpen } from "./command.js";
+import { inWords } from "./dialogs.js";
+import { el, keep, say, set, setValue, submitOnControlEnter } from "./dom.js";
 import { pick } from "./picker.js";
+import * as place from "./place.js";
+import { printable, printableLines } from "./text.js";
+import { State, forget, unsettledOf } from "./unsettled.js";
+import { indented } from "./value.js";
 
-const SHOWN_CHARACTERS = 100_000;
 const MAX_ROWS = 16;
-const CONFIRMED_CHARACTERS = 1_000;
+
+/** Removes this form from the place. */
+export const NO_CALL = { call: null, request: null };
 
 export class CallForm {
   #section;
   #choice;
-  #form;
+  #editor;
   #result;
+  #afterCommand;
   #service = null;
-  #requests = [];
   #selected = null;
-  #latest = null; // identifies the call whose result the form waits for
+  #latestQuery = null; // identifies the query whose result the form waits for
 
-  constructor(section) {
+  /** @param {() => void} afterCommand called when a command may have changed the data */
+  constructor(section, afterCommand) {
     this.#section = section;
     this.#choice = section.querySelector("select");
-    this.#form = section.querySelector("form");
+    this.#editor = section.querySelector("textarea");
     this.#result = section.querySelector("output");
-    this.#choice.addEventListener("change", () => this.#select());
-    submitOnControlEnter(this.#form);
-    this.#form.addEventListener("submit", (event) => {
+    this.#afterCommand = afterCommand;
+    this.#choice.addEventListener("change", () => place.go(section, { call: this.#choice.value, request: null }));
+    this.#editor.addEventListener("input", () => place.amend(section, { call: this.#selected.name, request: this.#editor.value }));
+    submitOnControlEnter(this.#editor.form);
+    this.#editor.form.addEventListener("submit", (event) => {
       event.preventDefault();
       this.#submit();
     });
@@ -35,81 +43,97 @@ export class CallForm {
 
   /** Offers the requests of a service, or hides the form for null. */
   offer(service) {
-    const name = service?.name ?? null;
-    if (name !== this.#service) {
-      this.#service = name;
+    if (service?.name !== this.#service) {
+      this.#service = service?.name;
       this.#selected = null;
     }
     const allowed = (service?.requests ?? []).filter((request) => request.callable);
-    this.#requests = [...allowed.filter(({ kind }) => kind === "query"), ...allowed.filter(({ kind }) => kind !== "query")];
-    set(this.#section, "hidden", allowed.length === 0);
-    this.#select();
-  }
-
-  /** Keeps what the user has typed while the same request is selected. */
-  #select() {
-    const name = pick(this.#choice, this.#requests.map((request) => request.name));
+    const requests = [...allowed.filter(({ kind }) => kind === "query"), ...allowed.filter(({ kind }) => kind !== "query")];
+    const name = pick(this.#choice, requests.map((request) => request.name), place.get("call"));
     set(this.#choice, "hidden", false);
-    if (name === null || name === this.#selected?.name) {
+    set(this.#section, "hidden", name === null);
+    if (name === null) {
       return;
     }
-    this.#selected = this.#requests.find((request) => request.name === name);
-    this.#latest = null;
-    const editor = this.#form.elements.json;
-    editor.value = indented(this.#selected.example);
-    editor.rows = Math.min(MAX_ROWS, editor.value.split("\n").length + 1);
-    say(this.#form.querySelector("button"), this.#selected.kind === "query" ? "Run query" : "Run command …");
-    this.#show("", false);
+    if (name !== this.#selected?.name) {
+      this.#select(requests.find((request) => request.name === name));
+    }
+    const typed = name === place.get("call") ? place.get("request") : null;
+    setValue(this.#editor, typed ?? indented(this.#selected.example));
+    this.#showOpenCommands();
+    place.reveal(this.#section);
+  }
+
+  #select(request) {
+    this.#selected = request;
+    this.#editor.rows = Math.min(MAX_ROWS, indented(request.example).split("\n").length + 1);
+    say(this.#editor.form.querySelector("button"), request.kind === "query" ? "Run query" : "Run command …");
+    this.#show("", null);
   }
 
   #submit() {
-    const request = this.#selected;
-    const service = this.#service;
-    const json = this.#form.elements.json.value;
-    if (request.kind === "query") {
-      this.#run(service, request, json);
+    const request = { service: this.#service, name: this.#selected.name, json: this.#editor.value };
+    if (this.#selected.kind === "query") {
+      this.#query(request);
       return;
     }
-    const key = crypto.getRandomValues(new BigUint64Array(2)).join("-"); // lets the dialog repeat the command safely
-    confirmOrder({
-      title: `Run the command ${printable(request.name)}?`,
-      text: [`It may change the data of ${printable(service)} on all members.`, printable(shortened(json.replace(/\n\s*/g, " "), CONFIRMED_CHARACTERS))],
-      verb: "Run command",
-      danger: true,
-      act: async () => {
-        const problem = await this.#run(service, request, json, key);
-        if (problem?.mayHaveTakenEffect) {
-          throw Object.assign(problem, { whatToDo: "Run it again in this dialog, which cannot apply it twice.", mayHaveTakenEffect: false });
-        }
+    confirmCommand(request, {
+      started: () => {
+        this.#show("Running …", null);
+        this.#showOpenCommands();
+      },
+      ended: (outcome, isLate) => {
+        this.#showOutcome(outcome, isLate ? `The command “${request.name}” has ended after you closed its dialog.\n` : "");
+        this.#showOpenCommands();
+        this.#afterCommand();
       },
     });
   }
 
-  /** Shows the call's outcome, and returns its problem if it has one. */
-  async #run(service, request, json, key) {
-    const latest = {};
-    this.#latest = latest;
-    this.#show("Running …", false);
-    set(this.#section, "aria-busy", "true");
-    const { text, problem } = await call(service, request, json, key).then((text) => ({ text }), (problem) => ({ problem }));
-    if (this.#latest === latest) {
-      this.#show(problem ? inWords(problem) : indented(text) || "Done.", Boolean(problem));
+  async #query(request) {
+    this.#show("Running …", null);
+    this.#latestQuery = request;
+    const outcome = await runQuery(request).then((text) => ({ text }), (problem) => ({ problem }));
+    if (this.#latestQuery === request) {
+      this.#showOutcome(outcome, "");
     }
-    return problem;
   }
 
-  #show(text, isTrouble) {
-    set(this.#section, "aria-busy", null);
-    set(this.#result, "class", isTrouble ? "trouble" : null);
-    say(this.#result, printableLines(shortened(text, SHOWN_CHARACTERS)));
+  #showOutcome({ text, problem }, preface) {
+    if (problem) {
+      this.#show(preface + describe(problem), "trouble");
+    } else {
+      this.#show(preface + (indented(text) || "Done."), null);
+    }
+  }
+
+  #show(text, style) {
+    this.#latestQuery = null;
+    set(this.#result, "class", style);
+    say(this.#result, printableLines(text));
+  }
+
+  #showOpenCommands() {
+    const open = unsettledOf(this.#service).filter((command) => command.state === State.OPEN);
+    keep(this.#section.querySelector("ul"), open, (command) => command.key, (command) => this.#createNotice(command), () => {});
+  }
+
+  #createNotice(command) {
+    const dismiss = () => {
+      forget(command);
+      this.#showOpenCommands();
+    };
+    const button = el("button", { type: "button", title: "The same request then counts as a new command", click: dismiss }, "Forget");
+    return el("li", {}, el("p", { class: "warning" }, describeOpen(command), " ", el("code", {}, printable(command.json))), button);
   }
 }
 
-/** Leaves the text as it is in a browser that would round its numbers. */
-function indented(json) {
-  return json && JSON.rawJSON ? JSON.stringify(parseExactly(json), null, 2) : json;
-}
-
-function shortened(text, limit) {
-  return text.length > limit ? `${text.slice(0, limit)}…` : text;
+/** A declared error has a name and fields besides its message. */
+function describe(problem) {
+  if (problem.error === undefined) {
+    return inWords(problem);
+  }
+  const fields = JSON.stringify(problem.fields);
+  const message = problem.detail === problem.error ? "" : `: ${problem.detail}`;
+  return `${problem.error}${message}${fields === "{}" ? "" : `\n${indented(fields)}`}`;
 }

@@ -1,162 +1,202 @@
-// An administrator's view of a service's data. It sends requests only when the user acts, because each one is audited.
+// An administrator's view of a service's data: a table's rows, or the result of SQL. It sends requests only when the
+// user acts, because each one is audited.
 
-import { parseExactly, rowsOf, runSql, tablesOf } from "./api.js";
+import { rowsOf, runSql, tablesOf } from "./api.js";
 import { inWords } from "./dialogs.js";
-import { el, say, set, submitOnControlEnter } from "./dom.js";
-import { counted } from "./format.js";
-import { printable, printableLines } from "./payload.js";
-import { showRows, withFields } from "./rows.js";
+import { el, keep, say, set, setValue, submitOnControlEnter } from "./dom.js";
+import { count, counted } from "./format.js";
+import { Pages, Trail } from "./pages.js";
+import * as place from "./place.js";
+import { hintFor, partsOf } from "./prefix.js";
+import { recordGrid, showRows, sqlGrid } from "./rows.js";
+import { Schema } from "./schema.js";
+import { printable } from "./text.js";
 
-const PAGE = 20;
-const NO_ROWS = { columns: [], rows: [] };
-const SCHEMA = "SELECT sql FROM sqlite_schema WHERE sql NOT NULL AND tbl_name NOT GLOB 'sqlite_*' AND tbl_name NOT GLOB 'pando_*' ORDER BY tbl_name, type DESC, name";
+const TABLE_PAGE = 20;
+const SQL_PAGE = 100;
+const PLAIN_HINT = "Search by key";
+
+/** Removes the rows from the place. `sql` is the statement that has run, and `draft` the editor's text if it differs. */
+const NO_ROWS = { table: null, prefix: null, sql: null, page: null };
+
+/** Removes all of this view from the place. */
+export const NO_DATA = { ...NO_ROWS, draft: null, schema: null };
 
 export class DataBrowser {
   #section;
-  #tables;
+  #choice;
   #search;
-  #sql;
+  #button;
+  #editor;
   #schema;
-  #previous;
-  #next;
-  #note;
+  #pages;
   #service = null;
-  #hasSql = false;
-  #shown = {}; // the request and the positions of the page of rows that is shown
-  #request = null; // identifies the request in flight; the responses to earlier ones are ignored
+  #subject = null; // the service with a table and a prefix, or with a statement; null if no rows are shown
+  #tables = null; // the names of the service's tables; null if they must be read
 
   constructor(section) {
     this.#section = section;
-    this.#tables = section.querySelector("select");
-    this.#search = section.querySelector("[role=search]");
-    this.#sql = section.querySelector("form.editor");
-    this.#schema = section.querySelector("details");
-    [this.#previous, this.#next] = section.querySelectorAll(".pager button");
-    this.#note = section.querySelector("[role=status]");
+    this.#choice = section.querySelector("select");
+    this.#search = section.querySelector("[name=prefix]");
+    this.#button = section.querySelector(".heading > button");
+    this.#editor = section.querySelector("textarea");
+    this.#schema = new Schema(section.querySelector("details"));
+    this.#pages = new Pages(section, {
+      name: "page",
+      noun: "rows",
+      load: (subject, position) => this.#load(subject, position),
+      show: (page) => this.#show(page),
+    });
 
-    section.querySelector(".heading > button").addEventListener("click", () => this.#listTables());
-    this.#tables.addEventListener("change", () => {
-      this.#search.reset();
-      this.#loadFirstRows();
-    });
-    this.#search.addEventListener("submit", (event) => {
+    this.#button.addEventListener("click", () => (this.#subject === null ? this.#openFirstTable() : this.#reload()));
+    this.#choice.addEventListener("change", () => this.#openTable(this.#choice.value, ""));
+    this.#search.form.addEventListener("submit", (event) => {
       event.preventDefault();
-      this.#loadFirstRows();
+      this.#openTable(this.#subject.table, this.#search.value);
     });
-    this.#previous.addEventListener("click", () => this.#loadRows(this.#shown.request, { before: this.#shown.previous }));
-    this.#next.addEventListener("click", () => this.#loadRows(this.#shown.request, { after: this.#shown.next }));
-    this.#schema.addEventListener("toggle", () => this.#loadSchema());
-    submitOnControlEnter(this.#sql);
-    this.#sql.addEventListener("submit", (event) => {
+    this.#search.addEventListener("input", () => {
+      if (this.#search.value === "" && this.#subject.prefix !== "") {
+        this.#openTable(this.#subject.table, "");
+      }
+    });
+    this.#editor.addEventListener("input", () => place.amend(section, { draft: this.#editor.value }));
+    submitOnControlEnter(this.#editor.form);
+    this.#editor.form.addEventListener("submit", (event) => {
       event.preventDefault();
-      this.#load(() => runSql(this.#service, this.#sql.elements.sql.value), (page) => this.#show(page));
+      this.#open({ sql: this.#editor.value, draft: null });
     });
   }
 
-  /** Offers the data of a service, or hides the view for null. */
+  /** Shows the part of a service's data that the place names, or hides the view for null. */
   offer(service) {
-    const name = service?.name ?? null;
-    this.#hasSql = service?.data === "sql";
-    set(this.#section, "hidden", name === null);
-    set(this.#sql, "hidden", !this.#hasSql);
-    set(this.#schema, "hidden", !this.#hasSql);
-    if (name !== this.#service) {
-      this.#service = name;
-      this.#request = null;
-      this.#schema.open = false;
-      this.#search.reset();
-      set(this.#section, "aria-busy", null);
-      set(this.#tables, "hidden", true);
-      set(this.#search, "hidden", true);
-      this.#show(NO_ROWS);
-      say(this.#note, "");
+    if (service?.name !== this.#service?.name) {
+      this.#tables = null;
+    }
+    this.#service = service;
+    const hasSql = service?.data === "sql";
+    set(this.#section, "hidden", service === null);
+    set(this.#editor.form, "hidden", !hasSql);
+    setValue(this.#editor, place.get("draft") ?? place.get("sql") ?? "");
+    this.#schema.offer(hasSql ? service.name : null);
+
+    const subject = service === null ? null : subjectOf(service.name, hasSql);
+    if (JSON.stringify(subject) !== JSON.stringify(this.#subject)) {
+      this.#subject = subject;
+      this.#search.value = subject?.prefix ?? "";
+      this.#search.placeholder = PLAIN_HINT;
+      set(this.#search.form, "hidden", subject?.table === undefined);
+      say(this.#button, subject === null ? "Show tables" : "Refresh");
+      this.#showChoice();
+    }
+    this.#pages.follow(subject);
+    if (service !== null && subject === null) {
+      place.reveal(this.#section);
     }
   }
 
-  #listTables() {
-    this.#load(
-      () => tablesOf(this.#service),
-      ({ rows }) => {
-        const selected = this.#tables.value;
-        this.#tables.replaceChildren(...rows.map(([name]) => el("option", { value: name, selected: name === selected }, printable(name))));
-        set(this.#tables, "hidden", rows.length === 0);
-        set(this.#search, "hidden", rows.length === 0);
-        if (rows.length === 0) {
-          say(this.#note, "The service has no tables.");
-        } else {
-          this.#loadFirstRows();
-        }
-      },
-    );
+  /** Reads the rows on screen again. */
+  refresh() {
+    this.#pages.refresh();
   }
 
-  #loadFirstRows() {
-    this.#loadRows({ table: this.#tables.value, prefix: partsOf(this.#search.elements.prefix.value), limit: PAGE }, {});
+  #reload() {
+    this.#tables = null;
+    this.refresh();
   }
 
-  #loadRows(request, position) {
-    this.#load(
-      () => rowsOf(this.#service, { ...request, ...position }),
-      (page) => this.#show(this.#hasSql ? page : withFields(page), request),
-    );
-  }
-
-  async #loadSchema() {
-    const text = this.#schema.querySelector("pre");
-    const service = this.#service;
-    say(text, "Loading …");
-    if (!this.#schema.open) {
+  async #openFirstTable() {
+    const { name } = this.#service;
+    this.#pages.tell("Loading …");
+    const problem = await this.#listTables(name).then(() => null, (problem) => problem);
+    if (name !== this.#service?.name || this.#subject !== null) {
       return;
     }
-    const found = await runSql(service, SCHEMA, 1_000).then(
-      ({ rows, more }) => [...rows.map(([sql]) => `${sql.truncated ?? sql};`), ...(more ? ["…"] : [])].join("\n") || "The database has no tables.",
-      inWords,
-    );
-    if (service === this.#service) {
-      say(text, printableLines(found));
-    }
-  }
-
-  async #load(fetchPage, use) {
-    const request = {};
-    this.#request = request;
-    set(this.#section, "aria-busy", "true");
-    set(this.#note, "class", "quiet");
-    say(this.#note, "Loading …");
-    const { page, problem } = await fetchPage().then((page) => ({ page }), (problem) => ({ problem }));
-    if (this.#request !== request) {
-      return;
-    }
-    set(this.#section, "aria-busy", null);
-    if (problem) {
-      this.#show(NO_ROWS);
-      set(this.#note, "class", "trouble");
-      say(this.#note, printable(inWords(problem)));
+    if (problem !== null) {
+      this.#pages.warn(`Cannot read the tables. ${inWords(problem)}`);
+    } else if (this.#tables.length === 0) {
+      this.#pages.tell("The service has no tables.");
     } else {
-      use(page);
+      this.#openTable(this.#tables[0], "");
     }
   }
 
-  #show(page, request) {
-    const { rows, more = false, previous = null, next = null } = page;
+  #openTable(table, prefix) {
+    this.#open({ table, prefix: prefix || null, draft: this.#editor.value || null });
+  }
+
+  #open(changes) {
+    const isNew = Object.keys(NO_ROWS).some((name) => place.get(name) !== (changes[name] ?? null));
+    if (isNew) {
+      place.go(this.#section, { ...NO_ROWS, ...changes });
+    } else {
+      this.refresh();
+    }
+  }
+
+  async #listTables(service) {
+    const { rows } = await tablesOf(service);
+    if (service === this.#service?.name) {
+      this.#tables = rows.map(([name]) => name);
+      this.#showChoice();
+    }
+  }
+
+  /** The list names what the rows belong to, even if that is a statement or an unknown table. */
+  #showChoice() {
+    const isSql = this.#subject?.sql !== undefined;
+    const selected = this.#subject?.table ?? "";
+    const tables = this.#tables ?? [];
+    const names = tables.includes(selected) ? tables : [selected, ...tables];
+    const label = (name) => (isSql && name === "" ? "SQL result" : printable(name));
+    keep(this.#choice, names, String, (name) => el("option", { value: name, disabled: name === "" }), (option, name) => say(option, label(name)));
+    setValue(this.#choice, selected);
+    set(this.#choice, "hidden", this.#subject === null);
+  }
+
+  async #load(subject, position) {
+    if (this.#tables === null) {
+      await this.#listTables(subject.service);
+    }
+    return subject.sql === undefined ? loadRows(subject, position) : loadResult(subject, position);
+  }
+
+  #show(page) {
     showRows(this.#section.querySelector("table"), page);
-    this.#shown = { request, previous, next };
-    this.#previous.disabled = previous === null;
-    this.#next.disabled = next === null;
-    set(this.#next.parentElement, "hidden", previous === null && next === null);
-    say(this.#note, `${counted(rows.length, "row", "rows")}${more ? ", and more follow" : ""}.`);
+    if (page?.hint) {
+      this.#search.placeholder = page.hint;
+      set(this.#search.form, "hidden", !page.hasKey);
+    }
   }
 }
 
-/** Splits what the user has typed into a key's parts. A key of several parts is typed as the rows show it, in brackets. */
-function partsOf(typed) {
-  if (typed === "") {
-    return [];
+function subjectOf(service, hasSql) {
+  if (hasSql && place.get("sql") !== null) {
+    return { service, sql: place.get("sql") };
   }
-  try {
-    const parts = parseExactly(typed);
-    return Array.isArray(parts) ? parts.map((part) => (typeof part === "string" ? part : JSON.stringify(part))) : [typed];
-  } catch {
-    return [typed];
-  }
+  return place.get("table") === null ? null : { service, hasSql, table: place.get("table"), prefix: place.get("prefix") ?? "" };
+}
+
+/** A position is one of the server's, after the name of the field that takes it. */
+async function loadRows({ service, hasSql, table, prefix }, position) {
+  const [, direction, key] = /^(after|before):(.*)$/.exec(position) ?? [];
+  const page = await rowsOf(service, { table, prefix: partsOf(prefix), limit: TABLE_PAGE, ...(direction && { [direction]: key }) });
+  const found = prefix === "" ? "" : ` found for “${prefix}”`;
+  return {
+    ...(hasSql ? sqlGrid(page) : recordGrid(page)),
+    previous: page.previous ? `before:${page.previous}` : null,
+    next: page.next ? `after:${page.next}` : null,
+    note: `${counted(page.rows.length, "row", "rows")}${found}${page.more ? ", and more follow" : ""}.`,
+    hint: hintFor(page),
+    hasKey: page.keyColumns?.length !== 0,
+  };
+}
+
+async function loadResult({ service, sql }, position) {
+  const trail = new Trail(position);
+  const offset = trail.start ?? 0;
+  const page = await runSql(service, sql, offset, SQL_PAGE);
+  const end = offset + page.rows.length;
+  const isPart = page.rows.length > 0 && (offset > 0 || page.more);
+  const range = `Rows ${count(offset + 1)} to ${count(end)}${page.more ? ", and more follow" : ` of ${count(end)}`}.`;
+  return { ...sqlGrid(page), ...trail.neighbours(page.more ? end : null), note: isPart ? range : `${counted(page.rows.length, "row", "rows")}.` };
 }

@@ -3,8 +3,8 @@
 import { group } from "./api.js";
 import { counted, span } from "./format.js";
 import { answers, votes } from "./member.js";
-import { printable } from "./payload.js";
 import { majority } from "./quorum.js";
+import { printable } from "./text.js";
 
 /** How long a failure event is reported as a problem. */
 const RECENT_MS = 10 * 60_000;

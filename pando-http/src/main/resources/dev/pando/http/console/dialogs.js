@@ -1,38 +1,64 @@
 // Modal dialogs. They use the native dialog element, which traps the focus and closes on Escape.
 
-import { el, say } from "./dom.js";
+import { el, say, set } from "./dom.js";
+import { printableLines } from "./text.js";
+
+/** Matches advice for a program, which names a field of the response in backticks. */
+const NAMES_A_FIELD = /`[a-z][A-Za-z]*`/;
 
 /**
- * Asks for confirmation, then runs an admin operation. The dialog closes on success and shows the error on failure.
+ * Asks for confirmation, then runs an operation. The dialog closes on success and shows the error on failure.
  *
- * @param {{title: string, text: string[], verb: string, danger?: boolean, act: () => Promise<void>}} order
+ * @param {{title: string, text: string[], request?: string, warning?: string, verb: string, danger?: boolean,
+ *     act: (isWatched: () => boolean) => Promise<void>}} order `isWatched` returns whether the dialog is still open
  */
-export function confirmOrder({ title, text, verb, danger = false, act }) {
+export function confirmOrder({ title, text, request, warning = "", verb, danger = false, act }) {
   const trouble = el("p", { class: "trouble", role: "alert" });
+  const progress = el("p", { class: "quiet", role: "status" });
   const cancel = el("button", { type: "button", click: () => dialog.close() }, "Cancel");
   const go = el("button", { type: "submit", class: danger ? "danger" : "primary" }, verb);
+  const showRunning = (isRunning) => {
+    set(go, "aria-disabled", isRunning && "true"); // unlike "disabled", this keeps the focus
+    say(progress, isRunning ? "Running … Closing this dialog does not stop it." : "");
+  };
   const submit = async (event) => {
     event.preventDefault();
-    go.disabled = true;
+    if (go.hasAttribute("aria-disabled")) {
+      return;
+    }
+    showRunning(true);
+    say(cancel, "Close");
     say(trouble, "");
-    dialog.setAttribute("aria-busy", "true");
     try {
-      await act();
+      await act(() => dialog.open);
       dialog.close();
     } catch (problem) {
       say(trouble, inWords(problem));
-      go.disabled = false;
+      showRunning(false);
     }
-    dialog.removeAttribute("aria-busy");
   };
-  const dialog = open(title, el("form", { submit }, ...text.map((each) => el("p", {}, each)), trouble, el("div", { class: "buttons" }, cancel, go)));
+  const content = [
+    ...text.map((each) => el("p", {}, each)),
+    request === undefined ? null : el("pre", { class: "request", tabindex: 0, role: "group", "aria-label": "Request" }, printableLines(request)),
+    el("p", { class: "warning" }, warning),
+  ];
+  const dialog = open(title, el("form", { submit }, ...content, progress, trouble, el("div", { class: "buttons" }, cancel, go)));
   (danger ? cancel : go).focus();
 }
 
 /** Formats a failed request for display. */
 export function inWords(problem) {
+  const clauses = (problem.whatToDo ?? "").split(/(?<=[.;]) /);
+  const advice = clauses.filter((clause) => !NAMES_A_FIELD.test(clause)).join(" ").replace(/;$/, ".");
   const doubt = problem.mayHaveTakenEffect ? "The operation may still have taken effect. Check before you retry." : "";
-  return [problem.detail || problem.title || problem.message, problem.whatToDo, doubt].filter(Boolean).join(" ");
+  return [problem.message, advice, doubt].filter(Boolean).join(" ");
+}
+
+/** Shows elements in a wide dialog. */
+export function showContent(title, ...content) {
+  const close = el("button", { type: "button", click: () => dialog.close() }, "Close");
+  const dialog = open(title, ...content, el("div", { class: "buttons" }, close));
+  dialog.classList.add("wide");
 }
 
 /**
@@ -79,8 +105,8 @@ export function showCommand({ title, label, initial, selected, text, command, pr
   (selected > 0 ? input : copy).focus();
 }
 
-/** Prompts for the token and passes it to `given`, which is not called if the user cancels. */
-export function askToken(reason, given) {
+/** Prompts for the token and passes it to `given`, which is not called if the user cancels. `rejection` may be empty. */
+export function askToken(reason, rejection, given) {
   const input = el("input", { type: "password", name: "token", autocomplete: "current-password", required: true, "aria-label": "Token", spellcheck: "false" });
   const submit = (event) => {
     event.preventDefault();
@@ -88,7 +114,8 @@ export function askToken(reason, given) {
     given(input.value.trim());
   };
   const later = el("button", { type: "button", click: () => dialog.close() }, "Cancel");
-  const form = el("form", { submit }, el("p", {}, reason), input, el("div", { class: "buttons" }, later, el("button", { type: "submit", class: "primary" }, "Use token")));
+  const trouble = el("p", { class: "trouble", role: "alert" }, rejection);
+  const form = el("form", { submit }, trouble, el("p", {}, reason), input, el("div", { class: "buttons" }, later, el("button", { type: "submit", class: "primary" }, "Use token")));
   const dialog = open("Enter the HTTP token", form);
   input.focus();
 }

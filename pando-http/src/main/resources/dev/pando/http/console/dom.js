@@ -40,6 +40,13 @@ export function say(node, text) {
   }
 }
 
+/** Sets a control's value only if it changed, so that the caret and an open list stay as they are. */
+export function setValue(control, value) {
+  if (control.value !== value) {
+    control.value = value;
+  }
+}
+
 /** Makes Ctrl+Enter, or Cmd+Enter, submit a form from its text area. */
 export function submitOnControlEnter(form) {
   form.addEventListener("keydown", (event) => {
@@ -55,6 +62,7 @@ export function submitOnControlEnter(form) {
  * preserves focus, selection and transitions.
  */
 export function keep(parent, items, keyOf, create, update) {
+  const focused = document.activeElement;
   const keys = items.map((item) => String(keyOf(item)));
   const former = new Map([...parent.children].map((child) => [child.dataset.key, child]));
   former.forEach((child, key) => keys.includes(key) || child.remove()); // remove first, so that the remaining children need not move
@@ -69,4 +77,17 @@ export function keep(parent, items, keyOf, create, update) {
       parent.insertBefore(child, place);
     }
   });
+  restoreFocus(focused, parent);
+}
+
+/** Gives the focus back to an element that was moved. If it was removed, the section around `parent` takes the focus. */
+export function restoreFocus(focused, parent) {
+  if (focused === document.activeElement) {
+    return;
+  }
+  const heir = focused.isConnected ? focused : parent.closest("section");
+  if (heir?.tabIndex < 0) {
+    set(heir, "tabindex", -1);
+  }
+  heir?.focus({ preventScroll: true });
 }

@@ -2,7 +2,7 @@
 
 import { el, keep, say, set } from "./dom.js";
 import { UNKNOWN, count, counted, span } from "./format.js";
-import { printable } from "./payload.js";
+import { printable } from "./text.js";
 
 const MAX_ROWS = 10;
 const MAX_ROWS_PER_KIND = 3;

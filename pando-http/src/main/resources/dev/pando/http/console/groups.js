@@ -1,10 +1,11 @@
 // The list of a host's groups, a page at a time: first those in trouble, then the others, each in the server's order.
 
 import { groupsAfter } from "./api.js";
-import { inWords } from "./dialogs.js";
 import { el, keep, say, set } from "./dom.js";
 import { UNKNOWN, count } from "./format.js";
-import { printable } from "./payload.js";
+import { Pages, Trail } from "./pages.js";
+import * as place from "./place.js";
+import { printable } from "./text.js";
 
 const PAGE = 25;
 
@@ -12,53 +13,40 @@ const PAGE = 25;
 const START = { trouble: true, after: "" };
 
 export class GroupList {
-  #filter;
-  #rows;
-  #note;
-  #pager;
-  #starts = [START]; // the start of each page up to the one shown
-  #next = null; // the start of the next page, or null
-  #requests = 0;
+  #pages;
 
   constructor(section) {
-    this.#filter = section.querySelector("input");
-    this.#rows = section.querySelector("tbody");
-    this.#note = section.querySelector("[role=status]");
-    this.#pager = section.querySelector(".pager");
-    const [previous, next] = this.#pager.children;
-    this.#filter.addEventListener("input", () => this.#open([START]));
-    previous.addEventListener("click", () => this.#starts.length > 1 && this.#open(this.#starts.slice(0, -1)));
-    next.addEventListener("click", () => this.#next !== null && this.#open([...this.#starts, this.#next]));
+    const show = (page) => keep(section.querySelector("tbody"), page?.rows ?? [], (group) => group.name, createRow, updateRow);
+    this.#pages = new Pages(section, { name: "groups-page", noun: "groups", load, show });
+    place.bindFilter(section.querySelector("input"), "groups", "groups-page");
+    place.watch(() => this.#follow());
   }
 
-  #open(starts) {
-    this.#starts = starts;
-    this.#next = null;
-    this.refresh().catch((problem) => say(this.#note, inWords(problem)));
-  }
-
-  /** Fetches the current page again. A response is ignored if a later request has been sent. */
+  /** Fetches the current page again. */
   async refresh() {
-    const request = ++this.#requests;
-    const contains = this.#filter.value.trim();
-    const found = await fetchPage(contains, this.#starts.at(-1));
-    if (request !== this.#requests) {
-      return;
-    }
-    if (found.length === 0 && this.#starts.length > 1) {
-      this.#open(this.#starts.slice(0, -1)); // this page's groups are gone
-      return;
-    }
-    const shown = found.slice(0, PAGE);
-    this.#next = found.length > PAGE ? { trouble: shown.at(-1).trouble !== "", after: shown.at(-1).name } : null;
-    keep(this.#rows, shown, (group) => group.name, createRow, updateRow);
-    const empty = contains === "" ? "No groups." : `No group on this host has “${printable(contains)}” in its name.`;
-    const paged = this.#starts.length > 1 || this.#next !== null;
-    say(this.#note, shown.length === 0 ? empty : paged ? `Page ${count(this.#starts.length)}` : "");
-    set(this.#pager, "hidden", !paged);
-    set(this.#pager.firstElementChild, "aria-disabled", this.#starts.length > 1 ? null : "true");
-    set(this.#pager.lastElementChild, "aria-disabled", this.#next === null ? "true" : null);
+    this.#follow();
+    await this.#pages.poll();
   }
+
+  #follow() {
+    this.#pages.follow((place.get("groups") ?? "").trim());
+  }
+}
+
+async function load(contains, position) {
+  const trail = new Trail(position);
+  const found = await fetchPage(contains, trail.start ?? START);
+  const rows = found.slice(0, PAGE);
+  const next = found.length > PAGE ? { trouble: rows.at(-1).trouble !== "", after: rows.at(-1).name } : null;
+  const number = trail.number > 1 || next !== null ? `Page ${count(trail.number)}` : "";
+  return { rows, ...trail.neighbours(next), note: rows.length > 0 ? number : whyEmpty(contains, trail) };
+}
+
+function whyEmpty(contains, trail) {
+  if (trail.number > 1) {
+    return "There are no more groups.";
+  }
+  return contains === "" ? "No groups." : `No group on this host has “${contains}” in its name.`;
 }
 
 /** Returns more groups than fit on the page if there is a next one. */

@@ -7,9 +7,9 @@ import { say, set } from "./dom.js";
 import { hostsOf, showFleet } from "./fleet.js";
 import { count, counted, span } from "./format.js";
 import { GroupList } from "./groups.js";
-import { printable } from "./payload.js";
 import { every } from "./pulse.js";
 import { signIn } from "./signin.js";
+import { printable } from "./text.js";
 import { Verdict } from "./verdict.js";
 
 const PERIOD_MS = 2_000;

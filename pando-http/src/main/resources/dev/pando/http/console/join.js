@@ -2,7 +2,7 @@
 
 import { showCommand } from "./dialogs.js";
 import { answers, inOrder, isFromWitness } from "./member.js";
-import { printable } from "./payload.js";
+import { printable } from "./text.js";
 
 const RECIPE_FLAGS = new Map([["pando/map", "--map"], ["pando/lock", "--locks"], ["pando/queue", "--queue"], ["pando/counter", "--counter"]]);
 const NEW_HOST = "NEW-HOST";

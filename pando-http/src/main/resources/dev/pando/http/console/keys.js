@@ -1,56 +1,34 @@
 // The key browser: lists one page of the replicated map's keys, and reloads it when the log has grown.
 
 import { group, keys } from "./api.js";
-import { inWords } from "./dialogs.js";
 import { el, keep, say, set } from "./dom.js";
 import { bytes, count } from "./format.js";
-import { printable } from "./payload.js";
+import { LivePages } from "./live.js";
+import { Trail } from "./pages.js";
 import { mapsOf, pick } from "./picker.js";
+import * as place from "./place.js";
+import { printable } from "./text.js";
 import { Value } from "./value.js";
 import { valueView } from "./viewer.js";
 
 const PAGE = 20;
 
-/** Limits automatic reloads to about 1 MB per second, because a page includes its values. */
-const RELOAD_BYTES_PER_MS = 1_000;
-
 export class KeyBrowser {
   #section;
-  #table;
-  #note;
-  #previous;
-  #next;
-  #map = null;
-  #prefix = "";
-  #earlier = []; // for each earlier page, its last key and the number of keys up to there
-  #page = { entries: [], more: false };
+  #choice;
+  #pages;
   #status = null;
-  #loadedIndex = null; // the commit index that the page reflects; null if the page must be loaded
-  #reloadAt = 0;
-  #request = null; // identifies the request in flight; the responses to earlier ones are ignored
-  #moving = false; // whether the rows belong to another prefix or page than the one requested
 
   constructor(section) {
     this.#section = section;
-    this.#table = section.querySelector("table");
-    this.#note = section.querySelector("#keys-note");
-    [this.#previous, this.#next] = section.querySelectorAll(".pager button");
-    section.querySelector("select").addEventListener("change", () => this.advance(this.#status));
-    const form = section.querySelector("form");
-    form.addEventListener("submit", (event) => event.preventDefault());
-    form.addEventListener("input", () => {
-      this.#prefix = form.elements.prefix.value;
-      this.#move([]);
-    });
-    this.#previous.addEventListener("click", () => {
-      if (this.#earlier.length > 0) {
-        this.#move(this.#earlier.slice(0, -1));
-      }
-    });
-    this.#next.addEventListener("click", () => {
-      const { entries, more } = this.#page;
-      if (more && !this.#moving) {
-        this.#move([...this.#earlier, { key: entries.at(-1).key, total: this.#skipped() + entries.length }]);
+    this.#choice = section.querySelector("select");
+    this.#pages = new LivePages(section, { name: "keys-page", noun: "keys", load, show: (page) => showEntries(section.querySelector("table"), page?.rows ?? []) });
+    this.#choice.addEventListener("change", () => place.go(section, { map: this.#choice.value, "keys-page": null }));
+    section.querySelector("form").addEventListener("submit", (event) => event.preventDefault());
+    place.bindFilter(section.querySelector("[name=prefix]"), "keys", "keys-page");
+    place.watch(() => {
+      if (this.#status !== null) {
+        this.advance(this.#status);
       }
     });
   }
@@ -58,95 +36,33 @@ export class KeyBrowser {
   /** Reloads the page if it may have changed. Hides the section if the user may read no map. */
   async advance(status) {
     this.#status = status;
-    const map = pick(this.#section.querySelector("select"), mapsOf(status));
-    const hasChanged = map !== this.#map;
-    this.#map = map;
+    const map = pick(this.#choice, mapsOf(status), place.get("map"));
     set(this.#section, "hidden", map === null);
-    if (map === null) {
-      return;
-    }
-    say(this.#section.querySelector("h2 span"), printable(map));
-    if (hasChanged) {
-      this.#show({ entries: [], more: false });
-      this.#move([]);
-    }
-    const isStale = status.commitIndex !== this.#loadedIndex && performance.now() >= this.#reloadAt;
-    if (this.#request === null && (isStale || !status.canCommit)) {
-      await this.#load();
-    }
-  }
-
-  #move(earlier) {
-    this.#earlier = earlier;
-    this.#moving = true;
-    this.#load();
-  }
-
-  async #load() {
-    const { canCommit, commitIndex } = this.#status;
-    const request = {};
-    this.#request = request;
-    const outcome = canCommit
-      ? await keys(this.#map, this.#prefix, this.#earlier.at(-1)?.key, PAGE).catch((problem) => ({ failure: inWords(problem) }))
-      : { failure: "The cluster has no leader with a quorum." };
-    if (this.#request !== request) {
-      return;
-    }
-    this.#request = null;
-    if (outcome.failure === undefined) {
-      this.#loaded(outcome, commitIndex);
-    } else {
-      this.#failed(outcome.failure);
-    }
-    this.#moving = false;
-  }
-
-  #loaded(page, commitIndex) {
-    const length = page.entries.reduce((sum, entry) => sum + (entry.value ?? entry.valueBase64).length, 0);
-    this.#loadedIndex = commitIndex;
-    this.#reloadAt = performance.now() + length / RELOAD_BYTES_PER_MS;
-    this.#show(page);
-    set(this.#note, "class", "quiet");
-    say(this.#note, this.#summary());
-  }
-
-  #failed(reason) {
-    this.#loadedIndex = null;
-    this.#show(this.#moving ? { entries: [], more: false } : this.#page);
-    set(this.#note, "class", "trouble");
-    say(this.#note, `Cannot read the keys. ${reason}${this.#page.entries.length ? " Those shown may be out of date." : ""}`);
-  }
-
-  #skipped() {
-    return this.#earlier.at(-1)?.total ?? 0;
-  }
-
-  #summary() {
-    const { entries, more } = this.#page;
-    const skipped = this.#skipped();
-    if (entries.length > 0) {
-      const last = count(skipped + entries.length);
-      return `Keys ${count(skipped + 1)} to ${last}${more ? ", and more follow" : ` of ${last}`}.`;
-    }
-    if (skipped > 0) {
-      return "There are no more keys.";
-    }
-    return this.#prefix === "" ? `The map is empty. Add a key with: pando put ${group === null ? "" : `--group ${group} `}KEY VALUE` : `No key starts with “${printable(this.#prefix)}”.`;
-  }
-
-  #show(page) {
-    this.#page = page;
-    set(this.#table, "hidden", page.entries.length === 0);
-    keep(this.#table.tBodies[0], page.entries, (entry) => entry.key, createRow, updateRow);
-    set(this.#previous.parentElement, "hidden", this.#earlier.length === 0 && !page.more);
-    enable(this.#previous, this.#earlier.length > 0, "This is the first page.");
-    enable(this.#next, page.more, "This is the last page.");
+    say(this.#section.querySelector("h2 span"), printable(map ?? ""));
+    await this.#pages.advance(status, map === null ? null : { map, prefix: place.get("keys") ?? "" });
   }
 }
 
-function enable(button, isEnabled, reason) {
-  set(button, "aria-disabled", isEnabled ? null : "true");
-  set(button, "title", isEnabled ? null : reason);
+/** A page starts after a key, and after a number of keys. */
+async function load({ map, prefix }, position) {
+  const trail = new Trail(position);
+  const [after, skipped] = trail.start ?? [undefined, 0];
+  const { entries, more } = await keys(map, prefix, after, PAGE);
+  const total = skipped + entries.length;
+  const range = `Keys ${count(skipped + 1)} to ${count(total)}${more ? ", and more follow" : ` of ${count(total)}`}.`;
+  return { rows: entries, ...trail.neighbours(more ? [entries.at(-1).key, total] : null), note: entries.length > 0 ? range : whyEmpty(prefix, skipped) };
+}
+
+function whyEmpty(prefix, skipped) {
+  if (skipped > 0) {
+    return "There are no more keys.";
+  }
+  return prefix === "" ? `The map is empty. Add a key with: pando put ${group === null ? "" : `--group ${group} `}KEY VALUE` : `No key starts with “${prefix}”.`;
+}
+
+function showEntries(table, entries) {
+  keep(table.tBodies[0], entries, (entry) => entry.key, createRow, updateRow);
+  set(table, "hidden", entries.length === 0);
 }
 
 function createRow({ key }) {

@@ -1,18 +1,18 @@
 // The log view: follows the end of the log and searches backwards from it. However fast the log grows, the page fetches
 // and shows a bounded number of entries, and reports how many it skipped.
 
-import { entries } from "./api.js";
+import { entries, ownStatus } from "./api.js";
 import { inWords } from "./dialogs.js";
-import { el, say, set } from "./dom.js";
+import { el, say, set, setValue } from "./dom.js";
 import { bytes, count, counted } from "./format.js";
 import { matcher, shown, size } from "./payload.js";
+import * as place from "./place.js";
 import { MAX_BYTES, lookBack } from "./search.js";
 
 const AT_ONCE = 100; // the most entries fetched per second
 const ROWS = 300;
 const MAX_FOUND = 200;
 const BRIEF = 200; // the payload characters shown until the row is expanded
-const LONG = 20_000;
 
 export class LogView {
   #section;
@@ -21,10 +21,12 @@ export class LogView {
   #rows;
   #note;
   #follow;
+  #input;
+  #forms;
   #form = "text";
-  #end = 0; // the last committed index
+  #wanted = ""; // the search in the place; empty if there is none
   #began;
-  #hasBegun = new Promise((resolve) => (this.#began = resolve)); // resolves once #end is known
+  #hasBegun = new Promise((resolve) => (this.#began = resolve)); // resolves once the user may read the log
   #next = 0; // the next index to show; 0 until an entry is shown
   #search = null; // identifies the current search; replacing or clearing it cancels that search
 
@@ -35,25 +37,53 @@ export class LogView {
     this.#rows = list.querySelector("tbody");
     this.#note = note;
     this.#follow = follow;
+    this.#input = search.elements.wanted;
+    this.#forms = form;
     toggle.addEventListener("click", () => {
-      const expand = toggle.getAttribute("aria-expanded") !== "true";
-      set(toggle, "aria-expanded", String(expand));
-      say(toggle, expand ? "Hide raw entries" : "Show raw entries");
-      this.collapsible(true);
+      place.go(section, { raw: place.get("raw") === null ? "open" : null });
       this.#list.scrollTop = this.#list.scrollHeight;
     });
-    follow.addEventListener("click", () => (this.#following() ? this.#setFollowing(false) : this.#backToEnd()));
+    follow.addEventListener("click", () => (this.#following() ? this.#setFollowing(false) : this.#submit("")));
     list.addEventListener("scroll", () => this.#scrolled());
+    this.#rows.addEventListener("focusin", () => this.#setFollowing(false)); // following would remove the focused row
     search.addEventListener("submit", (event) => {
       event.preventDefault();
-      this.#find(search.elements.wanted.value.trim());
+      this.#submit(this.#input.value.trim());
     });
-    search.elements.wanted.addEventListener("input", (event) => {
-      if (event.target.value === "" && this.#search) {
-        this.#backToEnd();
+    this.#input.addEventListener("input", () => {
+      if (this.#input.value === "" && this.#wanted !== "") {
+        this.#submit("");
       }
     });
-    form.addEventListener("change", (event) => this.#showAs(event.target.value));
+    form.addEventListener("change", (event) => place.amend(section, { payloads: event.target.value }));
+    place.watch(() => this.#followPlace());
+    this.#followPlace();
+  }
+
+  /** Starts a search, or runs the current one again. An empty one follows the end of the log. */
+  #submit(wanted) {
+    if (wanted === this.#wanted) {
+      this.#find(wanted);
+    } else {
+      place.go(this.#section, { log: wanted || null });
+    }
+  }
+
+  #followPlace() {
+    const isExpanded = place.get("raw") !== null;
+    set(this.#toggle, "aria-expanded", String(isExpanded));
+    say(this.#toggle, isExpanded ? "Hide raw entries" : "Show raw entries");
+    this.collapsible(!this.#toggle.hidden);
+    const form = place.get("payloads") === "hex" ? "hex" : "text";
+    if (form !== this.#form) {
+      this.#showAs(form);
+    }
+    const wanted = place.get("log") ?? "";
+    if (wanted !== this.#wanted) {
+      this.#wanted = wanted;
+      setValue(this.#input, wanted);
+      this.#find(wanted);
+    }
   }
 
   /** Hides the entries behind a button, or stops doing so. A map's entries are encoded commands, and seldom of use. */
@@ -64,8 +94,8 @@ export class LogView {
 
   /** Shows the entries committed since the last call. The arguments are the current ends of the log. */
   async advance(firstIndex, commitIndex) {
-    this.#end = commitIndex;
     this.#began();
+    place.reveal(this.#section);
     if (this.#section.hasAttribute("data-collapsed") || !this.#following() || commitIndex < this.#next) {
       return;
     }
@@ -113,13 +143,14 @@ export class LogView {
 
   #fill(row) {
     const payload = row.querySelector(".payload");
-    const limit = payload.getAttribute("aria-expanded") === "true" ? LONG : BRIEF;
+    const limit = payload.getAttribute("aria-expanded") === "true" ? Infinity : BRIEF;
     const rest = size(row.entry) > limit ? ` … (${bytes(size(row.entry))})` : "";
     say(payload, shown(row.entry, this.#form, limit) + rest || "(empty)");
   }
 
   #showAs(form) {
     this.#form = form;
+    this.#forms.querySelector(`[value=${form}]`).checked = true;
     for (const row of this.#rows.children) {
       if (row.entry) {
         this.#fill(row);
@@ -161,25 +192,32 @@ export class LogView {
     this.#search = search;
     this.#setFollowing(false);
     this.#rows.replaceChildren();
+    say(this.#note, "Searching …");
     await this.#hasBegun;
     try {
-      await (/^#\d+$/.test(wanted) ? this.#goTo(Number(wanted.slice(1))) : this.#searchBack(wanted, search));
+      const { commitIndex } = await ownStatus(); // the latest poll may lack the entry that the user has just caused
+      await (/^#\d+$/.test(wanted) ? this.#goTo(Number(wanted.slice(1)), commitIndex, search) : this.#searchBack(wanted, commitIndex, search));
     } catch (problem) {
-      say(this.#note, inWords(problem));
+      if (this.#search === search) {
+        say(this.#note, inWords(problem));
+      }
     }
   }
 
-  async #goTo(index) {
-    const { entries: found } = await entries(Math.max(index, 1), AT_ONCE, MAX_BYTES);
+  async #goTo(index, end, search) {
+    const { entries: found } = index > end ? { entries: [] } : await entries(Math.max(index, 1), AT_ONCE, MAX_BYTES);
+    if (this.#search !== search) {
+      return;
+    }
     this.#rows.append(...found.map((entry) => this.#row(entry)));
-    say(this.#note, found.length ? `Starting at entry ${count(index)}` : `The log ends at entry ${count(this.#end)}`);
+    say(this.#note, index > end ? `The log ends at entry ${count(end)}` : `Starting at entry ${count(index)}`);
   }
 
-  async #searchBack(wanted, search) {
+  async #searchBack(wanted, end, search) {
     let found = 0;
     let looked = 0;
     const tell = (state) => say(this.#note, `${counted(found, "entry", "entries")} found, newest first. ${state}`);
-    for await (const part of lookBack(this.#end, matcher(wanted))) {
+    for await (const part of lookBack(end, matcher(wanted))) {
       if (this.#search !== search) {
         return;
       }

@@ -1,7 +1,7 @@
 // The table of state machines.
 
 import { el, keep, say, set } from "./dom.js";
-import { printable } from "./payload.js";
+import { printable } from "./text.js";
 
 /** Shows the state machines of one member, or hides the section if the log is raw. */
 export function showMachines(section, machines) {

@@ -33,7 +33,7 @@ const grove = new Grove($("grove"));
 const figures = new Figures();
 const members = new Members({ rows: $("member-rows"), note: $("members-note"), add: $("add-member") }, tellNews);
 const keys = new KeyBrowser($("keys"));
-const services = new Services($("service"), $("call"), $("data"));
+const services = new Services({ section: $("service"), call: $("call"), data: $("data"), agenda: $("agenda") });
 const timeline = new History($("history"));
 const log = new LogView({
   section: $("log"),

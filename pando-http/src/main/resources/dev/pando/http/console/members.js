@@ -2,7 +2,7 @@
 
 import { whyNoActions, whyNoRemoval, whyNoTransfer, whyNoVoteChange } from "./actions.js";
 import { demote, group, promote, remove, transfer } from "./api.js";
-import { confirmOrder } from "./dialogs.js";
+import { confirmOrder, inWords } from "./dialogs.js";
 import { el, keep, say, set } from "./dom.js";
 import { count, span } from "./format.js";
 import { showJoin } from "./join.js";
@@ -21,7 +21,7 @@ export class Members {
   #blocked = null; // why no action is available, or null
   #tell;
 
-  /** @param {(news: string) => void} tell called with a message when an operation succeeds or is unavailable */
+  /** @param {(news: string) => void} tell called with a message about an operation that no dialog shows */
   constructor({ rows, note, add }, tell) {
     this.#rows = rows;
     this.#note = note;
@@ -101,8 +101,16 @@ export class Members {
     }
     const member = this.#status.members.find((each) => each.id === id);
     if (member) {
-      confirmOrder({ transfer: () => this.#transfer(member), vote: () => this.#vote(member), remove: () => this.#remove(member) }[kind]());
+      const order = { transfer: () => this.#transfer(member), vote: () => this.#vote(member), remove: () => this.#remove(member) }[kind]();
+      confirmOrder({ ...order, act: (isWatched) => order.act().catch((problem) => this.#failed(problem, isWatched())) });
     }
+  }
+
+  #failed(problem, isWatched) {
+    if (isWatched) {
+      throw problem; // the dialog shows it
+    }
+    this.#tell(inWords(problem));
   }
 
   #transfer(member) {

@@ -1,54 +1,42 @@
-// Formats payloads, which are untrusted bytes, as hex or as text that cannot be mistaken for the page's own.
+// Formats and searches the payloads of log entries, which are untrusted bytes.
 
-// Control characters, invisible characters and those that change the text direction.
-// eslint-disable-next-line no-control-regex
-const UNSEEN = /[\u0000-\u001f\u007f-\u009f\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/g;
+import { printable, startOf } from "./text.js";
 
 const KINDS = { config: "the membership changed", noop: "a leader began its term or recorded the time, or a client renewed its session", session: "a session was opened" };
 
 /** Formats the start of an entry as text or hex, up to about `limit` characters. */
 export function shown(entry, form, limit) {
   if (entry.note !== undefined) {
-    return printable(entry.note.slice(0, limit));
+    return printable(startOf(entry.note, limit));
   }
   if (entry.kind !== "data") {
     return KINDS[entry.kind] ?? entry.kind;
   }
-  if (form === "hex" || entry.payload === undefined) {
-    return hex(bytesOf(entry, Math.ceil(limit / 3)));
-  }
-  return printable(entry.payload.slice(0, limit));
-}
-
-/** Replaces the characters that are invisible or that change the text direction by visible ones. */
-export function printable(text) {
-  return text.replace(UNSEEN, visible);
-}
-
-/** Like `printable`, but keeps the line breaks and the tabs. */
-export function printableLines(text) {
-  return text.replace(/\r\n/g, "\n").replace(/[^\n\t]+/g, (part) => printable(part));
+  return form === "hex" ? hex(bytesOf(entry, Math.ceil(limit / 3))) : printable(startOf(textOf(entry), limit));
 }
 
 export function size(entry) {
   return entry.payload === undefined ? Math.floor(((entry.payloadBase64 ?? "").length * 3) / 4) : entry.payload.length;
 }
 
+/** An encoded command has text among other bytes. Those that are not UTF-8 become replacement characters. */
+function textOf(entry) {
+  return entry.payload ?? new TextDecoder().decode(bytesOf(entry, Infinity));
+}
+
 function bytesOf(entry, limit) {
   if (entry.payload !== undefined) {
     return new TextEncoder().encode(entry.payload.slice(0, limit)).subarray(0, limit);
   }
-  const begin = (entry.payloadBase64 ?? "").slice(0, Math.ceil(limit / 3) * 4);
-  return Uint8Array.from(atob(begin), (char) => char.charCodeAt(0)).subarray(0, limit);
+  return fromBase64((entry.payloadBase64 ?? "").slice(0, Math.ceil(limit / 3) * 4)).subarray(0, limit);
+}
+
+export function fromBase64(text) {
+  return Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
 }
 
 export function hex(bytes) {
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join(" ");
-}
-
-function visible(char) {
-  const code = char.codePointAt(0);
-  return code < 0x20 ? String.fromCodePoint(0x2400 + code) : `\\u${code.toString(16).padStart(4, "0")}`;
 }
 
 /**
@@ -63,5 +51,5 @@ export function matcher(wanted) {
     return (entry) => entry.kind === "data" && hex(bytesOf(entry, Infinity)).includes(spaced);
   }
   const folded = wanted.toLowerCase();
-  return (entry) => entry.payload !== undefined && entry.payload.toLowerCase().includes(folded);
+  return (entry) => textOf(entry).toLowerCase().includes(folded);
 }

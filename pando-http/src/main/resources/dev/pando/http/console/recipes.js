@@ -1,32 +1,29 @@
 // The views of locks and elections, queues, dead letters and counters.
 
 import { listing } from "./api.js";
+import { binaryContent, textContent } from "./cell.js";
 import { say, set } from "./dom.js";
 import { count } from "./format.js";
 import { Listing } from "./listing.js";
-import { printable } from "./payload.js";
 import { lockTablesOf, mapsOf, pick } from "./picker.js";
-import { Value } from "./value.js";
+import * as place from "./place.js";
+import { printable } from "./text.js";
 
 const PAGE = 20;
 const SHOWN_WAITERS = 5;
-const SHOWN_CHARACTERS = 200;
 
 const $ = (id) => document.getElementById(id);
-const clipped = (text) => (text.length > SHOWN_CHARACTERS ? `${text.slice(0, SHOWN_CHARACTERS)}…` : text);
-const words = (title, text) => ({ title, text: (row) => clipped(text(row)) });
-const number = (title, text) => ({ title, text, isNumber: true });
+const words = (title, text) => ({ title, content: (row) => textContent(text(row)) });
+const number = (title, text) => ({ ...words(title, text), isNumber: true });
 const NAME = words("Name", (row) => row.name);
 
 let status = null;
-let lockTable = null;
-let selectedQueue = null;
 
 const locks = new Listing($("locks"), {
   noun: "locks",
   key: "name",
   empty: "No held lock was found.",
-  load: (after) => listing("locks", "locks", { locks: lockTable, prefix: $("lock-prefix").value, after, limit: PAGE }),
+  load: ({ table, prefix }, after) => listing("locks", "locks", { locks: table, prefix, after, limit: PAGE }),
   columns: [
     NAME,
     words("Holder", (lock) => lock.holder.owner),
@@ -35,8 +32,8 @@ const locks = new Listing($("locks"), {
     number("Fencing token", (lock) => String(lock.holder.token)),
   ],
 });
-$("lock-prefix").addEventListener("input", () => locks.restart(status));
-$("lock-table").addEventListener("change", () => showRecipes(status));
+place.bindFilter($("lock-prefix"), "locks", "locks-page");
+$("lock-table").addEventListener("change", () => place.go($("locks"), { "lock-table": $("lock-table").value, "locks-page": null }));
 
 const queues = new Listing($("queues"), {
   noun: "queues",
@@ -57,9 +54,9 @@ const deadLetters = new Listing($("dead-letters"), {
   noun: "dead letters",
   key: "id",
   empty: "This queue has no dead letters.",
-  load: (after) => listing(`queues/${encodeURIComponent(selectedQueue)}/dead-letters`, "items", { after, limit: PAGE }),
+  load: (queue, after) => listing(`queues/${encodeURIComponent(queue)}/dead-letters`, "items", { after, limit: PAGE }),
   columns: [
-    words("Item", (item) => new Value({ value: item.payload, valueBase64: item.payloadBase64 }).preview() || "(empty)"),
+    { title: "Item", content: (item) => (item.payload === undefined ? binaryContent(item.payloadBase64) : textContent(item.payload)) },
     number("Deliveries", (item) => count(item.takes)),
     number("Id", (item) => String(item.id)),
   ],
@@ -73,36 +70,32 @@ const counters = new Listing($("counters"), {
   columns: [NAME, number("Value", (counter) => count(BigInt(counter.valueText)))],
 });
 
-function toggleDeadLetters(queue) {
-  selectedQueue = selectedQueue === queue ? null : queue;
-  set($("dead-letters"), "hidden", selectedQueue === null);
-  if (selectedQueue !== null) {
-    say($("dead-letters").querySelector("h2 bdi"), printable(queue));
-    deadLetters.restart(status);
+place.watch(() => {
+  if (status !== null) {
+    showRecipes(status);
   }
+});
+
+function toggleDeadLetters(queue) {
+  place.go($("queues"), { "dead-letters": place.get("dead-letters") === queue ? null : queue, "dead-letters-page": null });
 }
 
 export const servesRecipes = (own) => Boolean(mapsOf(own).length || lockTablesOf(own).length || own.queues?.length || own.counters?.length || own.services?.length);
 
-const readableNames = () => JSON.stringify([lockTable, status?.queues, status?.counters]);
-
 /** Updates the views of the recipes that the member serves, and hides the others. */
 export function showRecipes(own) {
-  const earlier = readableNames();
   status = own;
-  lockTable = pick($("lock-table"), lockTablesOf(own));
-  const hasChanged = readableNames() !== earlier; // rights can change while the log does not grow
-  for (const [id, view, isServed] of [
-    ["locks", locks, lockTable !== null],
-    ["queues", queues, own.queues?.length],
-    ["dead-letters", deadLetters, own.queues?.includes(selectedQueue)],
-    ["counters", counters, own.counters?.length],
+  const table = pick($("lock-table"), lockTablesOf(own), place.get("lock-table"));
+  const queue = own.queues?.find((name) => name === place.get("dead-letters")) ?? null;
+  const readable = (names) => (names?.length ? names : null); // rights can change while the log does not grow
+  say($("dead-letters").querySelector("h2 bdi"), printable(queue ?? ""));
+  for (const [id, view, subject] of [
+    ["locks", locks, table === null ? null : { table, prefix: place.get("locks") ?? "" }],
+    ["queues", queues, readable(own.queues)],
+    ["dead-letters", deadLetters, queue],
+    ["counters", counters, readable(own.counters)],
   ]) {
-    set($(id), "hidden", !isServed);
-    if (isServed && hasChanged) {
-      view.restart(own);
-    } else if (isServed) {
-      view.advance(own);
-    }
+    set($(id), "hidden", subject === null);
+    view.advance(own, subject);
   }
 }

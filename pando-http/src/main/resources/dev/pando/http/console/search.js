@@ -2,13 +2,12 @@
 
 import { entries } from "./api.js";
 
-export const MAX_BYTES = 2 << 20; // per response
+export const MAX_BYTES = 2 << 20; // per response with several entries
 const MOST = 2_000; // the most entries per response
 const COMPACTED = 410;
 
 /**
- * Yields the matching entries, newest first, from an index back to the start of the log. An entry that exceeds the
- * response size limit is skipped.
+ * Yields the matching entries, newest first, from an index back to the start of the log.
  *
  * @param {(entry: object) => boolean} matches
  * @returns {AsyncGenerator<{found: object[], looked: number}>} one result per chunk searched
@@ -33,7 +32,7 @@ export async function* lookBack(end, matches) {
 
 async function read(from, limit) {
   try {
-    return await entries(from, limit, MAX_BYTES);
+    return await entries(from, limit, limit === 1 ? Infinity : MAX_BYTES);
   } catch (problem) {
     if (problem.status === COMPACTED) {
       return { entries: [], whole: false, compacted: true };

@@ -1,13 +1,15 @@
 // The view of a service's commands and queries, with the calls that this member has counted.
 
-import { serviceList } from "./api.js";
-import { CallForm } from "./call.js";
-import { DataBrowser } from "./data.js";
+import { Agenda, NO_AGENDA } from "./agenda.js";
+import { Problem, serviceList } from "./api.js";
+import { CallForm, NO_CALL } from "./call.js";
+import { DataBrowser, NO_DATA } from "./data.js";
 import { inWords } from "./dialogs.js";
 import { el, keep, say, set } from "./dom.js";
 import { UNKNOWN, count, micros, span } from "./format.js";
-import { printable } from "./payload.js";
 import { pick } from "./picker.js";
+import * as place from "./place.js";
+import { printable } from "./text.js";
 
 const COLUMNS = [
   (request) => request.name,
@@ -22,49 +24,58 @@ export class Services {
   #section;
   #call;
   #data;
+  #agenda;
   #choice;
   #names = [];
+  #overviews = new Map(); // by name, the latest overview that the member could give of each service
+  #problems = new Map(); // by name, why the latest attempt has failed
 
-  constructor(section, callSection, dataSection) {
+  constructor({ section, call, data, agenda }) {
     this.#section = section;
-    this.#call = new CallForm(callSection);
-    this.#data = new DataBrowser(dataSection);
+    this.#data = new DataBrowser(data);
+    this.#agenda = new Agenda(agenda);
+    this.#call = new CallForm(call, () => {
+      this.#data.refresh();
+      this.#agenda.refresh();
+    });
     this.#choice = section.querySelector("select");
-    this.#choice.addEventListener("change", () => this.#load());
+    this.#choice.addEventListener("change", () => place.go(section, { service: this.#choice.value, ...NO_CALL, ...NO_DATA, ...NO_AGENDA }));
+    place.watch(() => this.#follow());
   }
 
   /** Updates the view. Queries do not grow the log, so the counters are read each time. */
   async advance(own) {
-    this.#names = own.services ?? [];
-    await this.#load();
+    const names = own.services ?? [];
+    const listed = names.length === 0 ? [] : await serviceList().catch((problem) => names.map((name) => ({ name, problem })));
+    const failed = listed.filter((service) => service.problem);
+    this.#names = names;
+    this.#problems = new Map(failed.map(({ name, problem }) => [name, new Problem(problem)]));
+    for (const service of listed.filter((each) => !each.problem)) {
+      this.#overviews.set(service.name, service);
+    }
+    this.#follow();
   }
 
-  async #load() {
-    const name = pick(this.#choice, this.#names);
+  #follow() {
+    const name = pick(this.#choice, this.#names, place.get("service"));
+    const service = this.#overviews.get(name) ?? null;
+    const isBrowsable = service?.browsable === true;
     set(this.#section, "hidden", name === null);
-    if (name === null) {
-      this.#call.offer(null);
-      this.#data.offer(null);
-      return;
+    if (name !== null) {
+      say(this.#section.querySelector("h2 bdi"), printable(name));
+      this.#show(service ?? { requests: [] }, this.#problems.get(name));
+      place.reveal(this.#section);
     }
-    say(this.#section.querySelector("h2 bdi"), printable(name));
-    const service = await serviceList().then(
-      (services) => services.find((each) => each.name === name) ?? { requests: [] },
-      (problem) => ({ problem }),
-    );
-    if (this.#choice.value === name) {
-      this.#show(service);
-    }
+    this.#call.offer(service);
+    this.#data.offer(isBrowsable ? service : null);
+    this.#agenda.offer(isBrowsable && service.outboxBacklog !== undefined ? service : null);
   }
 
-  #show(service) {
+  #show(service, problem) {
     const note = this.#section.querySelector("[role=status]");
-    set(note, "class", service.problem ? "trouble" : "quiet");
-    if (service.problem) {
-      say(note, `Cannot read the counters. ${printable(inWords(service.problem))}`);
-      return;
-    }
-    say(note, "Counted since this member loaded the service: all commands, and the queries that it has served.");
+    const coverage = "Counted since this member loaded the service: all commands, and the queries that it has served.";
+    set(note, "class", problem ? "trouble" : "quiet");
+    say(note, problem ? `Cannot read the counters. ${printable(inWords(problem))}` : coverage);
     const lock = this.#section.querySelector(".write-lock");
     set(lock, "hidden", !service.writeLock);
     say(lock, service.writeLock ? describeLock(service.writeLock) : "");
@@ -83,8 +94,6 @@ export class Services {
       () => el("li", { class: "trouble" }),
       (li, request) => say(li, printable(request.lastFailure)),
     );
-    this.#call.offer(service);
-    this.#data.offer(service.browsable ? service : null);
   }
 }
 

@@ -1,16 +1,17 @@
-// Formats a map's value, which is untrusted bytes, as text, indented JSON or a hex dump.
+// Formats a stored value, which is untrusted bytes, as text, indented JSON or a hex dump.
 
-import { hex, printable } from "./payload.js";
+import { fromBase64, hex } from "./payload.js";
+import { printable, printableLines, startOf } from "./text.js";
 
 const PREVIEW = 200; // characters
-const SHOWN = 65_536; // characters of text, or bytes of a hex dump
 const ROW_BYTES = 16;
 const MAX_INDENT = 20;
 
 // Control characters other than tabs and line breaks. Valid UTF-8 that has them is probably not text.
 // eslint-disable-next-line no-control-regex
 const CONTROL = /[\u0000-\u0008\u000b\u000c\u000e-\u001f]/;
-const JSON_TOKEN = /"(?:[^"\\]|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
+const JSON_TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g;
+const STRING_OR_SPACE = /"[^"\\]*(?:\\.[^"\\]*)*"|\s+/g;
 
 export class Value {
   #text;
@@ -19,7 +20,7 @@ export class Value {
   /** @param entry an entry of `GET /keys` */
   constructor({ value, valueBase64, version, expiresAtMs }) {
     this.#text = value;
-    this.#bytes = value === undefined ? Uint8Array.from(atob(valueBase64), (char) => char.charCodeAt(0)) : new TextEncoder().encode(value);
+    this.#bytes = value === undefined ? fromBase64(valueBase64) : new TextEncoder().encode(value);
     this.version = version;
     this.expires = expiresAtMs !== undefined;
     this.size = this.#bytes.length;
@@ -32,16 +33,19 @@ export class Value {
     if (this.forms[0] === "Hex") {
       return hex(this.#bytes.subarray(0, PREVIEW / 4));
     }
-    return printable(this.#text.slice(0, PREVIEW).replace(/\s*[\t\r\n]\s*/g, " "));
+    return printable(startOf(this.#text, PREVIEW).replace(/\s*[\t\r\n]\s*/g, " "));
   }
 
-  /** @returns {{text: string, whole: boolean}} `whole` is false if the value is too long to show in full */
-  as(form) {
+  /**
+   * @param limit the most characters of text, or bytes of a hex dump
+   * @returns {{text: string, whole: boolean}} `whole` is false if the value exceeds the limit
+   */
+  as(form, limit) {
     if (form === "Hex") {
-      return { text: dump(this.#bytes.subarray(0, SHOWN)), whole: this.size <= SHOWN };
+      return { text: dump(this.#bytes.subarray(0, limit)), whole: this.size <= limit };
     }
-    const text = form === "JSON" ? indented(this.#text) : this.#text.slice(0, SHOWN);
-    return { text: text.replaceAll("\r\n", "\n").replace(/[^\n\t]+/g, printable), whole: this.#text.length <= SHOWN };
+    const text = form === "JSON" ? indented(this.#text) : this.#text;
+    return { text: printableLines(startOf(text, limit)), whole: text.length <= limit };
   }
 }
 
@@ -52,7 +56,7 @@ function formsOf(text) {
   if (CONTROL.test(text)) {
     return ["Hex", "Text"];
   }
-  return text.length <= SHOWN && isJson(text) ? ["JSON", "Text", "Hex"] : ["Text", "Hex"];
+  return isJson(text) ? ["JSON", "Text", "Hex"] : ["Text", "Hex"];
 }
 
 function isJson(text) {
@@ -63,8 +67,13 @@ function isJson(text) {
   }
 }
 
+/** Removes the optional white space from a JSON object or array. Other text stays as it is. */
+export function compacted(text) {
+  return isJson(text) ? text.replace(STRING_OR_SPACE, (found) => (found.startsWith('"') ? found : "")) : text;
+}
+
 /** Indents valid JSON token by token. Parsing and printing it would round large numbers and reorder fields. */
-function indented(json) {
+export function indented(json) {
   let depth = 0;
   const newLine = () => `\n${"  ".repeat(Math.min(depth, MAX_INDENT))}`;
   const layOut = (token) => {
@@ -85,7 +94,7 @@ function indented(json) {
         return token;
     }
   };
-  return json.match(JSON_TOKEN).map(layOut).join("");
+  return (json.match(JSON_TOKEN) ?? []).map(layOut).join("");
 }
 
 function dump(bytes) {
