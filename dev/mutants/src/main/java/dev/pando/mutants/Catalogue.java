@@ -48,6 +48,7 @@ final class Catalogue {
                     SqlFidelityMutants.ALL,
                     DriverMutants.ALL,
                     JdbcConnectionMutants.ALL,
+                    JdbcClientMutants.ALL,
                     DeadOwnerMutants.ALL,
                     RecipeMutants.ALL,
                     HttpMutants.ALL,

@@ -142,7 +142,7 @@ final class JdbcConnectionMutants {
             Mutant.of(
                     "jdbc-hides-a-partial-batch",
                     "A caller repeats a batch whose first entries are committed.",
-                    JDBC.edit("internal/connection/DriverBackend", "commitsInCall == 0 ?", "true ?")),
+                    JDBC.edit("internal/connection/StandInBackend", "commitsInCall == 0 ?", "true ?")),
             Mutant.of(
                     "jdbc-migration-has-an-ordinary-lease",
                     "Another instance runs the migration of a paused one again.",
