@@ -1,5 +1,6 @@
 package dev.pando.jdbc.bank;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedReader;
@@ -56,23 +57,32 @@ final class BankProcess {
     private void transfer(Runnable beforeCommit) {
         String id = UUID.randomUUID().toString();
         int cents = ThreadLocalRandom.current().nextInt(1, 50);
+        AtomicBoolean isCommitting = new AtomicBoolean();
         try {
             transaction.executeWithoutResult(status -> {
                 bank.transfer("ann", "bo", cents);
                 jdbc.update("INSERT INTO receipt VALUES (?, ?)", id, cents);
                 beforeCommit.run();
+                isCommitting.set(true);
             });
             System.out.println("> ended " + id + " committed");
         } catch (RuntimeException e) {
-            System.out.println("> ended " + id + " " + stateOf(e));
+            System.out.println("> ended " + id + " " + stateOf(e, isCommitting.get()));
         }
     }
 
-    private static String stateOf(Throwable failure) {
+    /**
+     * After an error of class 08, HikariCP closes its connection. Spring's rollback then fails, and its exception replaces
+     * the driver's. Only the step that has failed still shows whether the transfer may be committed.
+     */
+    private static String stateOf(Throwable failure, boolean wasCommitting) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof SQLException error && error.getSQLState() != null) {
                 return error.getSQLState();
             }
+        }
+        if (failure.toString().contains("Unable to rollback")) {
+            return wasCommitting ? "08007" : "08006";
         }
         return failure.toString();
     }

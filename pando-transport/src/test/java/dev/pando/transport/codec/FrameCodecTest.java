@@ -35,12 +35,14 @@ final class FrameCodecTest {
             Packet.CommandResults.class,
             Packet.Query.class,
             Packet.QueryReply.class,
-            Packet.ResultChunk.class);
+            Packet.ResultChunk.class,
+            Packet.Sql.class);
 
     /** The samples that end in optional fields, and how far from the end each of these starts. */
     private static final Map<String, List<Integer>> OPTIONAL_BYTES = Map.ofEntries(
             Map.entry("AppendRequest-lease-free", List.of(1)),
             Map.entry("Compacted-first", List.of(8)),
+            Map.entry("ReadIndex-term", List.of(8)),
             Map.entry("Append-target", List.of(18)),
             Map.entry("Append-timeouts", List.of(18)),
             Map.entry("Query-target", List.of(11)),
@@ -175,7 +177,7 @@ final class FrameCodecTest {
 
     @Test
     void aTypeThatIsNotKnownIsAnError() {
-        for (int type : List.of(0, 1, 2, 3, 5, 15, 31, 95, 143, 162, 180, 255)) {
+        for (int type : List.of(0, 1, 2, 3, 5, 15, 31, 95, 143, 163, 180, 255)) {
             byte[] content = new byte[100];
             content[8] = (byte) type;
             assertThatThrownBy(() -> FrameCodec.decode(content))
