@@ -1,5 +1,6 @@
 package dev.pando.jdbc;
 
+import dev.pando.jdbc.internal.client.LoginTimeout;
 import dev.pando.jdbc.internal.member.DriverUrl;
 import java.io.PrintWriter;
 import java.sql.Connection;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class PandoDataSource implements DataSource, AutoCloseable {
     private final PandoDriver driver = new PandoDriver();
     private volatile @Nullable String url;
+    private volatile int loginTimeoutSeconds;
 
     /** Creates a data source for a container that calls {@link #setUrl}. */
     public PandoDataSource() {}
@@ -40,11 +42,11 @@ public final class PandoDataSource implements DataSource, AutoCloseable {
     @Override
     public Connection getConnection() throws SQLException {
         String current = url;
-        Connection connection = current == null ? null : driver.connect(current, null);
-        if (connection == null) {
+        if (current == null || !driver.acceptsURL(current)) {
             throw new SQLException("The data source needs a URL that begins with " + DriverUrl.PREFIX, "08001");
         }
-        return connection;
+        return ScopedValue.where(LoginTimeout.OF_DATA_SOURCE, loginTimeoutSeconds)
+                .call(() -> Objects.requireNonNull(driver.connect(current, null)));
     }
 
     /** Ignores its arguments, because SQLite has no users. */
@@ -72,11 +74,14 @@ public final class PandoDataSource implements DataSource, AutoCloseable {
 
     @Override
     public int getLoginTimeout() {
-        return 0;
+        return loginTimeoutSeconds;
     }
 
+    /** Limits how long a client searches for a member. It does not limit the start of this process's own member. */
     @Override
-    public void setLoginTimeout(int seconds) {}
+    public void setLoginTimeout(int seconds) {
+        loginTimeoutSeconds = seconds;
+    }
 
     @Override
     public Logger getParentLogger() throws SQLFeatureNotSupportedException {

@@ -21,6 +21,7 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -83,6 +84,28 @@ final class ClientFailoverTest {
 
             failsWith(CONNECTION_FAILURE, query);
             assertThat(db.isClosed()).isTrue();
+        }
+    }
+
+    @Test
+    void stoppingMemberSendsTheWholeResponseOfACommit() throws Exception {
+        try (ThreeMembers cluster = new ThreeMembers(dir, "1h");
+                Connection leader = cluster.connect(0);
+                Connection db = DriverManager.getConnection(urlOf(cluster, 1))) {
+            rows(db, "CREATE TABLE t (v)", "INSERT INTO t VALUES (1)");
+            PreparedStatement insert =
+                    db.prepareStatement("INSERT INTO t VALUES (2) RETURNING v AS " + "c".repeat(150_000));
+            cluster.gates.get(1).close(cluster.memberAt(0));
+            Future<Boolean> call = elsewhere(insert::execute);
+            while (!call.isDone() && rows(leader, "SELECT count(*) FROM t").equals("1")) {
+                Thread.onSpinWait();
+            }
+
+            Future<?> stop = Sql.untilItWaits(Executors.callable(() -> PandoDriver.stop(cluster.urls.get(1))));
+            cluster.gates.get(1).open();
+
+            assertThat(call.get()).isTrue();
+            stop.get();
         }
     }
 

@@ -98,6 +98,10 @@ final class ClientLimitsTest {
             failsWith(TOO_LITTLE_MEMORY, insert::executeUpdate);
         }
         failsWith("22001", () -> rows(db, "SELECT zeroblob(900000000)"));
+        Connection withOwnTable = connect();
+        failsWith(
+                "22001",
+                () -> rows(withOwnTable, "CREATE TEMP TABLE own (v)", "SELECT zeroblob(900000000), count(*) FROM own"));
         failsWith(TOO_LITTLE_MEMORY, () -> rows(db, "SELECT " + "zeroblob(4000000), ".repeat(50) + "1"));
         assertThat(rows(db, "SELECT count(*) FROM t")).isEqualTo("0");
     }
@@ -118,6 +122,25 @@ final class ClientLimitsTest {
             db.rollback();
             assertThat(text(query.executeQuery())).isEqualTo("0");
         }
+    }
+
+    @Test
+    void openResultsOfOtherConnectionsFailNoWrite() throws SQLException {
+        String numbers = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n)";
+        for (int i = 0; i < 4; i++) {
+            Connection reader = connect();
+            for (int result = 0; result < 32; result++) {
+                reader.createStatement().executeQuery(numbers + " SELECT zeroblob(9000) FROM n");
+            }
+        }
+        Connection writer = connect();
+
+        try (PreparedStatement insert = writer.prepareStatement("INSERT INTO t VALUES (?)")) {
+            insert.setBytes(1, new byte[600_000]);
+            assertThat(insert.executeUpdate()).isOne();
+        }
+        assertThat(rows(writer, numbers + " INSERT INTO t SELECT i FROM n LIMIT 10000 RETURNING v"))
+                .endsWith(" 10000");
     }
 
     @Test

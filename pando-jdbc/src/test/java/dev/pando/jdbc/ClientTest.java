@@ -16,6 +16,8 @@ import dev.pando.Member;
 import dev.pando.Raft;
 import dev.pando.testsupport.ChildJvm;
 import dev.pando.testsupport.RealClock;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -215,6 +217,92 @@ final class ClientTest {
             }
 
             failsWith(SERIALIZATION_FAILURE, write);
+        }
+    }
+
+    @Test
+    void slowUploadKeepsTheLock() throws Exception {
+        PandoDriver.stop(ownUrl);
+        ownUrl = ownUrl.replace("lease=1h", "lease=2s");
+        String address = PandoDriver.start(ownUrl, Raft.options()).self().address();
+        try (NarrowRelay relay = new NarrowRelay(address);
+                Connection holder = DriverManager.getConnection("jdbc:pando://" + relay.address());
+                Connection waiter = DriverManager.getConnection(ownUrl.replace("=60000", "=3000"));
+                PreparedStatement insert = holder.prepareStatement("INSERT INTO t VALUES (3, ?)")) {
+            insert.setBytes(1, new byte[20 << 20]);
+            rows(holder, "BEGIN", "INSERT INTO t VALUES (1, 0)");
+            Future<Integer> upload = elsewhere(insert::executeUpdate);
+
+            failsWith(SERIALIZATION_FAILURE, () -> rows(waiter, "INSERT INTO t VALUES (2, 0)"));
+            relay.widen();
+            assertThat(upload.get()).isOne();
+        }
+    }
+
+    @Test
+    void droppedConnectionFreesItsLock() throws Exception {
+        rows(DriverManager.getConnection(url), "BEGIN", "INSERT INTO t VALUES (1, 'dropped')");
+
+        Future<String> write = elsewhere(() -> rows(db, "INSERT INTO t VALUES (2, 'after')", "SELECT v FROM t"));
+        while (!write.isDone()) {
+            System.gc();
+        }
+
+        assertThat(write.get()).isEqualTo("after");
+    }
+
+    @Test
+    void dataSourcesLoginTimeoutEndsTheWaitForASilentMember() throws Exception {
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                PandoDataSource source = new PandoDataSource("jdbc:pando://127.0.0.1:" + silent.getLocalPort())) {
+            source.setLoginTimeout(1);
+
+            assertThatThrownBy(source::getConnection).hasMessageContaining("1000 ms");
+        }
+    }
+
+    @Test
+    void firstRowArrivesBeforeTheSecondIsFound() throws SQLException {
+        try (Statement statement = db.createStatement()) {
+            ResultSet result = statement.executeQuery(NUMBERS + " SELECT i FROM n WHERE i = 1");
+
+            assertThat(result.next()).isTrue();
+        }
+    }
+
+    @Test
+    void queryTimeoutEndsTheWaitForAnEarlierSlowResult() throws SQLException {
+        try (Statement slow = db.createStatement();
+                Statement quick = db.createStatement()) {
+            ResultSet result = slow.executeQuery(NUMBERS + " SELECT zeroblob(20000) FROM n WHERE i <= 2");
+            assertThat(result.next()).isTrue();
+            quick.setQueryTimeout(1);
+
+            assertThat(text(quick.executeQuery("SELECT count(*) FROM t"))).isEqualTo("0");
+        }
+    }
+
+    @Test
+    void scriptContinuesAfterAResultThatItsRowLimitCuts() throws SQLException {
+        String script = NUMBERS + " INSERT INTO t (v) SELECT i FROM n LIMIT 3000 RETURNING v; DELETE FROM t";
+        try (Statement statement = db.createStatement()) {
+            statement.setMaxRows(1);
+            for (int i = 0; i < 30; i++) {
+                statement.executeUpdate(script);
+            }
+        }
+
+        assertThat(rows(db, "SELECT count(*) FROM t")).isEqualTo("0");
+    }
+
+    @Test
+    void preparedStatementShowsTheCurrentColumnsAfterAnotherStatementsError() throws SQLException {
+        rows(db, "SELECT * FROM t");
+        rowsOnMember("ALTER TABLE t ADD added");
+        try (PreparedStatement select = db.prepareStatement("SELECT * FROM t")) {
+            assertThatThrownBy(() -> rows(db, "SELECT * FROM missing")).hasMessageContaining("no such table");
+
+            assertThat(select.getMetaData().getColumnCount()).isEqualTo(3);
         }
     }
 

@@ -34,6 +34,11 @@ final class ClientSession implements SessionChannel.Waits {
 
     private static final int TOUCHES_PER_LEASE = 8;
 
+    /** Far below the time after which an unused snapshot ends. */
+    private static final long MAX_TOUCH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long TIMEOUT_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     /** How long {@link #close} waits for the member to free the connection's lock and capacity. */
     private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -63,6 +68,9 @@ final class ClientSession implements SessionChannel.Waits {
 
     /** The result whose rows the latest response is still delivering; null if that response has been read. */
     private @Nullable RemoteRows streaming;
+
+    /** Why the member takes no further request after its latest response; null if it does. */
+    private @Nullable Ending announcedEnding;
 
     private enum Phase {
         CONNECTING,
@@ -142,7 +150,7 @@ final class ClientSession implements SessionChannel.Waits {
         out.flush();
         readStatus();
         dates = DateSettings.decode(in.bytes());
-        touchIntervalNanos = in.getLong() / TOUCHES_PER_LEASE;
+        touchIntervalNanos = Math.min(in.getLong() / TOUCHES_PER_LEASE, MAX_TOUCH_INTERVAL_NANOS);
         limits.setNetworkTimeoutMs(0);
         phase = Phase.OPEN;
     }
@@ -224,6 +232,9 @@ final class ClientSession implements SessionChannel.Waits {
 
     private void send(Operation operation, Request fields) throws IOException {
         finishResponse();
+        if (announcedEnding != null) {
+            throw announcedEnding;
+        }
         introduceCall();
         out.putConstant(operation);
         fields.write(out);
@@ -252,7 +263,7 @@ final class ClientSession implements SessionChannel.Waits {
         SQLException closedBy = ErrorCodec.optional(in);
         SQLException error = ErrorCodec.optional(in);
         if (closedBy != null) {
-            channel.end(new Ending(Ending.Cause.UNAVAILABLE, String.valueOf(closedBy.getMessage())));
+            announcedEnding = new Ending(Ending.Cause.UNAVAILABLE, String.valueOf(closedBy.getMessage()));
         }
         if (error != null) {
             throw ofMember(error);
@@ -261,7 +272,7 @@ final class ClientSession implements SessionChannel.Waits {
 
     /** Returns the error of a call that has failed on the member. If the member has closed the connection, so does this. */
     SQLException ofMember(SQLException error) {
-        if (channel.ending() != null && String.valueOf(error.getSQLState()).startsWith("08")) {
+        if (hasEnded() && String.valueOf(error.getSQLState()).startsWith("08")) {
             limits.closeFor(error);
         }
         return error;
@@ -313,13 +324,17 @@ final class ClientSession implements SessionChannel.Waits {
         if (limits.closedBy() != null || (phase == Phase.CONNECTING && stop == Stop.INTERRUPTED)) {
             throw limits.cancellation();
         }
-        Stop wanted = phase == Phase.DISCARDING ? Stop.CANCELLED : stop;
+        // The member knows the query timeout of a call only once it has finished the result of the previous one.
+        boolean isBehindResult = isCallNew && limits.queryTimeoutSeconds() > 0;
+        boolean hasTimedOut = isBehindResult && limits.stopError() != null;
+        Stop wanted = phase == Phase.DISCARDING || hasTimedOut ? Stop.CANCELLED : stop;
         if (wanted.compareTo(signalled) > 0) {
             signalled = wanted;
             channel.signal(wanted == Stop.CANCELLED ? Packet.Sql.Kind.CANCEL : Packet.Sql.Kind.INTERRUPT, call);
         }
+        long sleepNanos = isBehindResult ? TIMEOUT_POLL_NANOS : Caller.NEVER;
         if (limits.networkTimeoutMs() == 0) {
-            return Caller.NEVER;
+            return sleepNanos;
         }
         long leftNanos =
                 startNanos + TimeUnit.MILLISECONDS.toNanos(limits.networkTimeoutMs()) - links.environment.nowNanos();
@@ -327,7 +342,7 @@ final class ClientSession implements SessionChannel.Waits {
             phase = Phase.UNRESPONSIVE;
             throw limits.closeForNetworkTimeout();
         }
-        return leftNanos;
+        return Math.min(leftNanos, sleepNanos);
     }
 
     @Override
@@ -368,11 +383,14 @@ final class ClientSession implements SessionChannel.Waits {
     }
 
     boolean hasEnded() {
-        return channel.ending() != null || limits.closedBy() != null;
+        return announcedEnding != null || channel.ending() != null || limits.closedBy() != null;
     }
 
     /** Ends the session. It waits briefly for the member, so that this thread's next connection finds the lock free. */
     void close() {
+        if (phase == Phase.CONNECTING) {
+            link.forget(channel); // a link that opens later must not begin the session
+        }
         channel.close(new Ending(Ending.Cause.UNAVAILABLE, ""));
         long endNanos = links.environment.nowNanos() + (phase == Phase.OPEN ? CLOSE_NANOS : 0);
         try {

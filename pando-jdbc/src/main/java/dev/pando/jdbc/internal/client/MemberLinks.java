@@ -31,6 +31,9 @@ import org.slf4j.LoggerFactory;
 public final class MemberLinks {
     private static final Logger log = LoggerFactory.getLogger(MemberLinks.class);
 
+    /** Holds the windows of as many sessions as a member admits. */
+    private static final long SEND_QUEUE_BYTES = 256 << 20;
+
     private static final Map<Key, MemberLinks> BY_URL = new ConcurrentHashMap<>();
 
     final DriverEnvironment environment;
@@ -66,8 +69,8 @@ public final class MemberLinks {
 
     /** @param tls null for plaintext */
     public static MemberLinks of(List<String> addresses, @Nullable TlsOptions tls) {
-        Supplier<Transport> transports =
-                () -> new TcpTransport(TcpOptions.builder().tls(tls).build());
+        Supplier<Transport> transports = () -> new TcpTransport(
+                TcpOptions.builder().tls(tls).sendQueueBytes(SEND_QUEUE_BYTES).build());
         return BY_URL.computeIfAbsent(
                 new Key(addresses, tls), _ -> new MemberLinks(addresses, transports, new RealEnvironment()));
     }

@@ -3,7 +3,6 @@ package dev.pando.jdbc.internal.client;
 import dev.pando.jdbc.internal.connection.ConnectionOptions;
 import dev.pando.jdbc.internal.wire.Ending;
 import dev.pando.transport.Verdict;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.SQLInvalidAuthorizationSpecException;
 import java.sql.SQLNonTransientConnectionException;
@@ -41,7 +40,7 @@ final class MemberSearch {
     }
 
     ClientSession run() throws SQLException {
-        Duration loginTimeout = Duration.ofSeconds(Math.max(0, DriverManager.getLoginTimeout()));
+        Duration loginTimeout = LoginTimeout.current();
         Duration retryTime = loginTimeout.isZero() ? RETRY_TIME : Collections.min(List.of(loginTimeout, RETRY_TIME));
         long endNanos = links.environment.nowNanos() + retryTime.toNanos();
         while (true) {

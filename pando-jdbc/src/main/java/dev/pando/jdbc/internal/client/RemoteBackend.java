@@ -22,6 +22,7 @@ import dev.pando.sqlite.internal.jdbc.ParsedSql;
 import dev.pando.sqlite.internal.jdbc.Rows;
 import dev.pando.sqlite.internal.jdbc.StatementPool;
 import dev.pando.sqlite.internal.jdbc.TrackingConnection;
+import java.lang.ref.Reference;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
@@ -51,6 +52,9 @@ public final class RemoteBackend extends StandInBackend {
     private final TrackingConnection standIns;
     private final StatementPool pool;
 
+    /** Also runs if the application drops the connection, which would otherwise keep a thread on the member. */
+    private final Runnable endSession;
+
     private Counters counters = new Counters(0, 0, 0);
 
     /** The entries of the running batch after the current one. */
@@ -75,26 +79,34 @@ public final class RemoteBackend extends StandInBackend {
         this.transaction = new RemoteTransaction(session);
         this.standIns = openEmptyDatabase(options.sql().with(session.dates()));
         this.pool = poolOn(standIns);
+        this.endSession = links.environment.cleanupOf(this, () -> end(session, links));
     }
 
     /** @param shellUser see {@link dev.pando.jdbc.internal.member.RemoteDatabase} */
     public static Connection connect(MemberLinks links, ConnectionOptions options, @Nullable String shellUser)
             throws SQLException {
         links.retain();
-        ClientSession session = null;
+        Runnable undo = links::release;
         try {
-            session = new MemberSearch(links, options, shellUser).run();
+            ClientSession session = new MemberSearch(links, options, shellUser).run();
+            undo = () -> end(session, links);
             if (shellUser == null) { // the shell converts no dates
                 requireZoneOf(session.dates());
             }
             RemoteBackend backend = new RemoteBackend(links, session, options);
+            undo = backend::close;
             return Connections.openAlone(backend, backend.pool);
         } catch (SQLException | RuntimeException | Error e) {
-            if (session != null) {
-                session.close();
-            }
-            links.release();
+            undo.run();
             throw e;
+        }
+    }
+
+    private static void end(ClientSession session, MemberLinks links) {
+        try {
+            session.close();
+        } finally {
+            links.release();
         }
     }
 
@@ -119,6 +131,7 @@ public final class RemoteBackend extends StandInBackend {
             throw e;
         } finally {
             commitsInCall = session.commitsInCall();
+            Reference.reachabilityFence(this);
         }
     }
 
@@ -334,6 +347,7 @@ public final class RemoteBackend extends StandInBackend {
             return transaction.commit();
         } finally {
             commitsInCall = session.commitsInCall();
+            Reference.reachabilityFence(this);
         }
     }
 
@@ -432,11 +446,7 @@ public final class RemoteBackend extends StandInBackend {
     @Override
     public void close() {
         endMigration.run();
-        try {
-            session.close();
-        } finally {
-            Link.closeQuietly(standIns);
-            links.release();
-        }
+        Link.closeQuietly(standIns);
+        endSession.run();
     }
 }

@@ -26,7 +26,10 @@ final class RemoteRows implements RowStream, Overflow.Source {
     final long number;
 
     private final ClientSession session;
+
+    /** Negative if the member computes the rows on demand. */
     private final long count;
+
     private final List<Rows.Column> columns;
     private final ClientSession.Risk risk;
     private final Queue<List<@Nullable Object>> ahead = new ArrayDeque<>(0);
@@ -77,6 +80,9 @@ final class RemoteRows implements RowStream, Overflow.Source {
 
     @Override
     public @Nullable List<@Nullable Object> next() throws SQLException {
+        if (state == RowMark.ROW || state == RowMark.PAUSE) {
+            session.touch();
+        }
         while (ahead.isEmpty() && (state == RowMark.ROW || state == RowMark.PAUSE)) {
             if (state == RowMark.PAUSE) {
                 fetch();
@@ -154,9 +160,10 @@ final class RemoteRows implements RowStream, Overflow.Source {
 
     @Override
     public void close() {
-        if (state == RowMark.ROW) {
+        if (state == RowMark.ROW && count < 0) {
             session.discardResponse();
         }
+        readAhead(); // the statement of a counted result has ended, and a cancellation would hit a script's next one
         ahead.clear();
         if (state == RowMark.PAUSE) {
             state = RowMark.END;

@@ -41,6 +41,8 @@ public final class CallLimits {
     /** The longest text or blob that a query on a snapshot may handle; 0 for SQLite's own limit. */
     private int maxValueBytes;
 
+    private Runnable onProgress = () -> {};
+
     /** Checks once whether the event that a thread waits for has happened. */
     public interface Poll {
         /** Returns for how long the thread may sleep, or 0 if the wait is over. */
@@ -78,6 +80,15 @@ public final class CallLimits {
 
     public void limitValues(int maxBytes) {
         maxValueBytes = maxBytes;
+    }
+
+    /** Sets a task that runs often during a query on a snapshot, on that query's thread. It must not block. */
+    public void onProgress(Runnable task) {
+        onProgress = task;
+    }
+
+    void noteProgress() {
+        onProgress.run();
     }
 
     // The running call
@@ -124,7 +135,7 @@ public final class CallLimits {
     }
 
     /** Returns the error with which the call must end now, or null. As on SQLite, an interrupt stops no statement. */
-    @Nullable SQLException stopError() {
+    public @Nullable SQLException stopError() {
         if (closedBy != null || isCancelled()) {
             return cancellation();
         }

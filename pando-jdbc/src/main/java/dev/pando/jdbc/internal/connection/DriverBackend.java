@@ -73,6 +73,7 @@ public final class DriverBackend extends StandInBackend {
     /** Called often while a statement runs on a snapshot. */
     private boolean shouldStopQuery() {
         touch();
+        limits.noteProgress();
         return limits.stopError() != null;
     }
 

@@ -21,4 +21,12 @@ public interface DriverEnvironment {
 
     /** Runs a short task after a delay, on a thread that the application cannot block. */
     void schedule(long delayNanos, Runnable task);
+
+    /**
+     * Returns a task that frees an object's resources. Outside the simulator, the task also runs once the object is
+     * unreachable, and at most once.
+     */
+    default Runnable cleanupOf(Object owner, Runnable free) {
+        return free;
+    }
 }

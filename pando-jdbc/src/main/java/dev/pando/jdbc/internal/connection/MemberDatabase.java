@@ -304,7 +304,9 @@ public final class MemberDatabase {
         while (true) {
             DriverStore current = store(limits);
             try {
-                return current.snapshots.openPrivate(shouldStop);
+                PrivateReader reader = current.snapshots.openPrivate(shouldStop);
+                reader.limitValues(limits.maxValueBytes());
+                return reader;
             } catch (RuntimeException e) {
                 if (!current.writer.isClosed()) {
                     awaitRebuild(e, limits);

@@ -1,5 +1,6 @@
 package dev.pando.jdbc.internal.connection;
 
+import java.lang.ref.Cleaner;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -75,5 +76,15 @@ public final class RealEnvironment implements DriverEnvironment {
     @Override
     public void schedule(long delayNanos, Runnable task) {
         Future<?> unused = timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public Runnable cleanupOf(Object owner, Runnable free) {
+        return Cleaners.SHARED.register(owner, free)::clean;
+    }
+
+    /** Starts the cleaner's thread only in a process that needs it. */
+    private static final class Cleaners {
+        static final Cleaner SHARED = Cleaner.create();
     }
 }

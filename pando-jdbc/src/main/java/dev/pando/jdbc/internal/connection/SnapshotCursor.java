@@ -51,6 +51,11 @@ public final class SnapshotCursor implements Cursor {
         return snapshot.read(rows::next);
     }
 
+    /** Keeps the snapshot from counting as idle. */
+    public void touch() {
+        snapshot.touch();
+    }
+
     public List<Rows.Column> columns() throws SQLException {
         return snapshot.read(statement::shape).columns();
     }

@@ -4,7 +4,6 @@ import dev.pando.Member;
 import dev.pando.access.AccessControl;
 import dev.pando.access.AccessControlled;
 import dev.pando.access.Caller;
-import dev.pando.internal.limit.CallMemory;
 import dev.pando.internal.service.SqlPort;
 import dev.pando.jdbc.internal.connection.MemberDatabase;
 import dev.pando.jdbc.internal.wire.Ending;
@@ -36,11 +35,8 @@ public final class ClientSessions implements SqlPort.Server, AccessControl.OpenR
 
     private final MemberDatabase database;
     private final AccessControl access;
-    private final long heapBytes;
     private final int maxSessions;
-
-    /** What the sessions may hold together: a third of the heap. */
-    private final CallMemory budget;
+    private final SessionMemory.Budgets budgets;
 
     /** Guarded by this. */
     private final Set<ServedSession> open = new LinkedHashSet<>();
@@ -51,9 +47,8 @@ public final class ClientSessions implements SqlPort.Server, AccessControl.OpenR
     private ClientSessions(MemberDatabase database, AccessControl access, long heapBytes) {
         this.database = database;
         this.access = access;
-        this.heapBytes = heapBytes;
         this.maxSessions = Math.clamp(heapBytes / HEAP_BYTES_PER_SESSION, 1, MAX_SESSIONS);
-        this.budget = new CallMemory(heapBytes / 2);
+        this.budgets = new SessionMemory.Budgets(heapBytes);
     }
 
     /** Starts serving on the member's port. The size of the heap bounds the sessions and their memory. */
@@ -100,7 +95,7 @@ public final class ClientSessions implements SqlPort.Server, AccessControl.OpenR
             if (!database.isValid()) {
                 throw new Ending(Ending.Cause.UNAVAILABLE, "The member is not ready. " + database.describeReadiness());
             }
-            SessionMemory memory = new SessionMemory(budget, heapBytes);
+            SessionMemory memory = new SessionMemory(budgets, rights.mayWrite());
             ServedSession session = new ServedSession(id, connection, database, rights, memory);
             add(session);
             sessions.put(id, session);

@@ -68,6 +68,10 @@ final class CursorRows implements RowStream {
         }
     }
 
+    void touch() {
+        cursor.touch();
+    }
+
     private void count(int bytes) {
         try {
             currentRow.add(bytes);

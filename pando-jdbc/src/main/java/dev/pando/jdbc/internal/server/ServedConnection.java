@@ -9,6 +9,7 @@ import dev.pando.jdbc.internal.wire.ErrorCodec;
 import dev.pando.jdbc.internal.wire.Fields;
 import dev.pando.jdbc.internal.wire.MetadataCalls;
 import dev.pando.jdbc.internal.wire.Operation;
+import dev.pando.jdbc.internal.wire.SessionChannel;
 import dev.pando.jdbc.internal.wire.ValueReader;
 import dev.pando.jdbc.internal.wire.ValueWriter;
 import dev.pando.jdbc.internal.wire.WriteOutcome;
@@ -61,6 +62,7 @@ final class ServedConnection {
             SessionMemory memory,
             ValueReader in,
             ValueWriter out,
+            SessionChannel channel,
             DriverEnvironment environment) {
         this.backend = backend;
         this.access = access;
@@ -68,7 +70,14 @@ final class ServedConnection {
         this.in = in;
         this.out = out;
         this.transaction = new ServedTransaction(backend, memory);
-        this.results = new ServedResults(environment, backend.limits, memory, out);
+        this.results = new ServedResults(environment, backend.limits, memory, out, channel::hasCreditForBlock);
+        backend.limits.onProgress(results::onProgress);
+    }
+
+    /** Called when the application is working, although it sends no request. */
+    void touch() {
+        backend.touch();
+        results.touch();
     }
 
     void noteSeen(long commits) {

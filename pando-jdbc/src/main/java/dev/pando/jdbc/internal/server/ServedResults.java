@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,11 +45,16 @@ final class ServedResults {
     private final CallLimits limits;
     private final SessionMemory memory;
     private final ValueWriter out;
+    private final BooleanSupplier mayWriteBlock;
 
     /** By their numbers, from the oldest to the newest. */
     private final SequencedMap<Long, Unfinished> open = new LinkedHashMap<>();
 
     private long latestNumber;
+    private long partEndNanos;
+
+    /** Whether a part waits for its next row, so that everything written so far is complete. */
+    private boolean isSeekingRow;
 
     /** What to do if the client closes the latest result without a look at it. */
     private Runnable ifIgnored = () -> {};
@@ -67,7 +73,13 @@ final class ServedResults {
         void write() throws IOException;
     }
 
-    ServedResults(DriverEnvironment environment, CallLimits limits, SessionMemory memory, ValueWriter out) {
+    ServedResults(
+            DriverEnvironment environment,
+            CallLimits limits,
+            SessionMemory memory,
+            ValueWriter out,
+            BooleanSupplier mayWriteBlock) {
+        this.mayWriteBlock = mayWriteBlock;
         this.limits = limits;
         this.environment = environment;
         this.memory = memory;
@@ -76,7 +88,7 @@ final class ServedResults {
 
     Response of(Backend.Opened opened, long maxRows, Runnable whenIgnored) throws SQLException {
         if (opened.cursor() instanceof SnapshotCursor cursor) {
-            return add(CursorRows.of(cursor, maxRows, memory.newHolding()), UNKNOWN_COUNT, whenIgnored);
+            return add(CursorRows.of(cursor, maxRows, memory.forRow()), UNKNOWN_COUNT, whenIgnored);
         }
         return of(opened.rows(), whenIgnored);
     }
@@ -90,7 +102,7 @@ final class ServedResults {
         latestNumber++;
         long number = latestNumber;
         ifIgnored = whenIgnored;
-        open.put(number, new Unfinished(rows, memory.newHolding()));
+        open.put(number, new Unfinished(rows, memory.forOpenResult()));
         return () -> {
             out.putFlag(true);
             out.putLong(number);
@@ -110,30 +122,57 @@ final class ServedResults {
         return () -> writePart(number, PART_BYTES);
     }
 
+    /** The newest result always stays, because it may be that of a committed write. Older ones give way to it. */
     private void keepIfUnfinished(long number) {
         Unfinished result = open.get(number);
         if (result == null) {
             return;
         }
-        if (open.size() > MAX_OPEN) {
+        boolean isCounted = result.holding.tryToHold(OPEN_RESULT_BYTES);
+        while (open.size() > (isCounted ? MAX_OPEN : 1)) {
             close(open.firstEntry().getKey());
+            isCounted = isCounted || result.holding.tryToHold(OPEN_RESULT_BYTES);
         }
+    }
+
+    /** Keeps the snapshots of the open results, whose rows the client is still reading. */
+    void touch() {
+        for (Unfinished result : open.values()) {
+            if (result.rows instanceof CursorRows cursor) {
+                cursor.touch();
+            }
+        }
+    }
+
+    /** Called often while SQLite works. It sends the rows that a slow query has found so far, unless that would wait. */
+    void onProgress() {
+        if (isSeekingRow && environment.nowNanos() >= partEndNanos && mayWriteBlock.getAsBoolean()) {
+            try {
+                out.flush();
+            } catch (IOException e) {
+                isSeekingRow = false; // the session has ended, which the next write reports
+            }
+        }
+    }
+
+    private @Nullable List<@Nullable Object> nextOf(RowStream rows) throws SQLException {
+        isSeekingRow = true;
         try {
-            result.holding.add(OPEN_RESULT_BYTES);
-        } catch (SQLException e) {
-            close(number); // the next fetch reports that
+            return rows.next();
+        } finally {
+            isSeekingRow = false;
         }
     }
 
     private void writePart(long number, int maxBytes) throws IOException {
         RowStream rows = Objects.requireNonNull(open.get(number)).rows;
         long endPosition = out.position() + maxBytes;
-        long endNanos = environment.nowNanos() + PART_NANOS;
+        partEndNanos = environment.nowNanos() + PART_NANOS;
         try {
-            for (List<@Nullable Object> row = rows.next(); row != null; row = rows.next()) {
+            for (List<@Nullable Object> row = nextOf(rows); row != null; row = nextOf(rows)) {
                 out.putConstant(RowMark.ROW);
                 out.putRow(row);
-                if (out.position() >= endPosition || environment.nowNanos() >= endNanos) {
+                if (out.position() >= endPosition || environment.nowNanos() >= partEndNanos) {
                     out.putConstant(RowMark.PAUSE);
                     return;
                 }

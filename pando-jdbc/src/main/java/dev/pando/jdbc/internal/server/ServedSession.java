@@ -58,6 +58,9 @@ final class ServedSession implements SessionChannel.Waits {
 
     private volatile boolean isTouched;
 
+    /** Whether the session is in the middle of an operation, so that each frame shows that the client is working. */
+    private boolean isServing;
+
     /** Whether the latest request may have taken effect, and the client does not have its outcome yet. */
     private boolean isResponseOwed;
 
@@ -104,7 +107,10 @@ final class ServedSession implements SessionChannel.Waits {
             channel.signal(Packet.Sql.Kind.CREDIT, SessionChannel.WINDOW_BYTES);
             while (true) {
                 requireNotStopped();
-                serve(in.constant(Operation.ALL));
+                Operation operation = in.constant(Operation.ALL);
+                isServing = true;
+                serve(operation);
+                isServing = false;
                 memory.endRequest();
             }
         } catch (Ending e) {
@@ -143,7 +149,8 @@ final class ServedSession implements SessionChannel.Waits {
             ConnectionOptions options = optionsOf(properties).withMode(access.mayWrite() ? mode : OpenMode.READ_ONLY);
             DriverBackend backend = database.openForClient(options);
             backend.limits.limitValues(memory.maxValueBytes());
-            connection = new ServedConnection(backend, access, shellUser, memory, in, out, database.environment);
+            connection =
+                    new ServedConnection(backend, access, shellUser, memory, in, out, channel, database.environment);
             return () -> {
                 out.putBytes(database.options.dates().encode());
                 out.putLong(database.leaseNanos);
@@ -219,9 +226,9 @@ final class ServedSession implements SessionChannel.Waits {
         while (!condition.getAsBoolean()) {
             requireNotStopped();
             ServedConnection open = connection;
-            if (isTouched && open != null) {
+            if ((isTouched || isServing) && open != null) {
                 isTouched = false;
-                open.backend.touch();
+                open.touch();
             }
             database.environment.park(IDLE_PARK_NANOS);
         }

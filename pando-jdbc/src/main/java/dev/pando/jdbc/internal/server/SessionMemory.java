@@ -23,25 +23,48 @@ final class SessionMemory {
     /** A transaction keeps its statements only up to this size. */
     private static final long MAX_HISTORY_BYTES = 32 << 20;
 
-    private final CallMemory budget;
-    private final long heapBytes;
+    private final Budgets budgets;
+    private final CallMemory work;
 
-    private final Holding request = new Holding();
-    private final Holding history = new Holding();
-    private final Holding savepoints = new Holding();
+    private final Holding request;
+    private final Holding history;
+    private final Holding savepoints;
 
     /** Why the request that is being read does not fit; null while it does. */
     private @Nullable SQLException shortage;
 
-    SessionMemory(CallMemory budget, long heapBytes) {
-        this.budget = budget;
-        this.heapBytes = heapBytes;
+    /**
+     * What all sessions may hold, which is half of the heap. Neither callers that may only read nor forgotten results can
+     * take the memory that a write needs.
+     */
+    record Budgets(long heapBytes, CallMemory writers, CallMemory readers, CallMemory results) {
+        Budgets(long heapBytes) {
+            this(heapBytes, limitedTo(heapBytes / 4), limitedTo(heapBytes / 6), limitedTo(heapBytes / 12));
+        }
+
+        /** A {@link CallMemory} allows two thirds of its heap. */
+        private static CallMemory limitedTo(long bytes) {
+            return new CallMemory(bytes / 2 * 3);
+        }
+    }
+
+    SessionMemory(Budgets budgets, boolean mayWrite) {
+        this.budgets = budgets;
+        this.work = mayWrite ? budgets.writers : budgets.readers;
+        this.request = new Holding(work);
+        this.history = new Holding(work);
+        this.savepoints = new Holding(work);
     }
 
     /** One thing that the session holds, whose size only grows until it is released. */
-    final class Holding {
+    static final class Holding {
+        private final CallMemory budget;
         private CallMemory.@Nullable Share share;
         private long bytes;
+
+        private Holding(CallMemory budget) {
+            this.budget = budget;
+        }
 
         void add(long more) throws SQLException {
             if (share == null) {
@@ -56,6 +79,17 @@ final class SessionMemory {
             }
         }
 
+        /** Returns false, and holds nothing, if so much does not fit. */
+        boolean tryToHold(long total) {
+            try {
+                add(total);
+                return true;
+            } catch (SQLException e) {
+                release();
+                return false;
+            }
+        }
+
         void release() {
             if (share != null) {
                 share.close();
@@ -65,13 +99,17 @@ final class SessionMemory {
         }
     }
 
-    Holding newHolding() {
-        return new Holding();
+    Holding forRow() {
+        return new Holding(work);
+    }
+
+    Holding forOpenResult() {
+        return new Holding(budgets.results);
     }
 
     /** Returns the length of the longest value that a query may copy to the heap. */
     int maxValueBytes() {
-        return Math.clamp(heapBytes / 8, 1, 1_000_000_000);
+        return Math.clamp(budgets.heapBytes / 8, 1, 1_000_000_000);
     }
 
     /** Returns false if a further field of the request does not fit. {@link #requireRequest} then throws. */

@@ -35,6 +35,8 @@ public final class PrivateReader implements Backend, AutoCloseable {
     /** SQLite's own {@code total_changes()} before the running write; null if there is none. */
     private @Nullable Long totalBeforeWrite;
 
+    private int maxValueBytes;
+
     private volatile boolean isInTransaction;
     private volatile long usedNanos = System.nanoTime();
     private volatile boolean isClosed;
@@ -95,6 +97,7 @@ public final class PrivateReader implements Backend, AutoCloseable {
             work.run();
         } finally {
             reader.lendTo(state, shouldStop);
+            reader.limitValues(maxValueBytes);
         }
     }
 
@@ -282,5 +285,11 @@ public final class PrivateReader implements Backend, AutoCloseable {
         isClosed = true;
         owner.forget(this);
         Link.closeQuietly(link);
+    }
+
+    /** See {@link Snapshot#limitValues}. */
+    public void limitValues(int maxBytes) {
+        maxValueBytes = maxBytes;
+        reader.limitValues(maxBytes);
     }
 }

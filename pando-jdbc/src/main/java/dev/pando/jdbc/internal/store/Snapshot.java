@@ -70,7 +70,7 @@ public final class Snapshot implements Backend {
     /** @throws SQLTransactionRollbackException if the snapshot has ended */
     @Override
     public <T> T read(Call<T> call) throws SQLException {
-        usedNanos = System.nanoTime();
+        touch();
         requireOpen();
         try {
             T result = call.run();
@@ -84,6 +84,10 @@ public final class Snapshot implements Backend {
             }
             throw e;
         }
+    }
+
+    public void touch() {
+        usedNanos = System.nanoTime();
     }
 
     private void requireOpen() throws SQLException {

@@ -140,6 +140,11 @@ public final class SessionChannel implements ValueReader.Source, ValueWriter.Sin
         sender.accept(new Packet.Sql(id, Packet.Sql.Kind.DATA, 0, Arrays.copyOf(block, length)));
     }
 
+    /** Returns whether the next write needs no wait. */
+    public boolean hasCreditForBlock() {
+        return credit.get() >= Packet.Sql.MAX_BYTES + FRAME_BYTES;
+    }
+
     /** Sends a frame without bytes, which needs no credit. */
     public void signal(Packet.Sql.Kind kind, long number) {
         sender.accept(new Packet.Sql(id, kind, number, NO_BYTES));

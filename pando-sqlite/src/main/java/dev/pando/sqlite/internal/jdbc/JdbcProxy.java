@@ -26,6 +26,9 @@ abstract class JdbcProxy<T> implements InvocationHandler {
 
     private final Class<? extends T> type;
 
+    /** Names this object to the backend, whose other threads must not keep a dropped connection reachable. */
+    private final Object identity = new Object();
+
     /** Carries an unchecked exception with which the driver has rejected an argument. The handler may catch that. */
     private static final class BadArgument extends RuntimeException {
         private static final long serialVersionUID = 1;
@@ -103,7 +106,7 @@ abstract class JdbcProxy<T> implements InvocationHandler {
             if (connections.backend.closedBy() != null) {
                 return callAfterEnd(self, method, arguments);
             }
-            connections.backend.beginCall(statement(), readsResult());
+            connections.backend.beginCall(statement().identity, readsResult());
             return dispatch(self, method, arguments);
         } catch (SQLException e) {
             throw connections.backend.translate(e);
@@ -139,7 +142,7 @@ abstract class JdbcProxy<T> implements InvocationHandler {
             case "isValid" ->
                 connections.isAccessible() && !isClosed() && connections.backend.isValid((Integer) arguments[0]);
             case "cancel" -> {
-                connections.backend.cancel(this);
+                connections.backend.cancel(identity);
                 yield null;
             }
             case "close", "abort" -> {

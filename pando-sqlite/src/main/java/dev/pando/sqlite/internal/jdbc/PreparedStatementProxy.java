@@ -45,7 +45,7 @@ final class PreparedStatementProxy extends StatementProxy {
 
     /** As in sqlite-jdbc, the types depend on the current row while a result is open. */
     private ResultSetMetaData metadata() throws SQLException {
-        if (described == null && statement.isRemembered && !statement.isOutdated) {
+        if (described == null && statement.isRemembered) {
             described = backend.compileAgain(connections.pool, statement.key);
         }
         ResultSetMetaData declared = (described != null ? described : statement).getMetaData();
