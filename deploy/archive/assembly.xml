@@ -25,6 +25,12 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
+      <source>../pando-jdbc/target/pando-jdbc-${project.version}-all.jar</source>
+      <outputDirectory>jdbc</outputDirectory>
+      <destName>pando-jdbc-all.jar</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>target/completion.bash</source>
       <outputDirectory>completion</outputDirectory>
       <destName>pando.bash</destName>

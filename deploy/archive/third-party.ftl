@@ -1,5 +1,6 @@
 lib/pando.jar contains the libraries below. The licenses directory has their licence and notice files, under pando-cli
 if their jars ship none. LICENSE is the text of the Apache License 2.0. Each library's site has its source code.
+jdbc/pando-jdbc-all.jar contains Jackson 2, JSpecify, SLF4J and sqlite-jdbc, with their licence files.
 
 uPlot
   MIT

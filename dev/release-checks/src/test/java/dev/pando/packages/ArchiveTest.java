@@ -48,6 +48,7 @@ final class ArchiveTest {
                             "completion/pando.bash",
                             "grafana/pando-hosts.json",
                             "grafana/pando.json",
+                            "jdbc/pando-jdbc-all.jar",
                             "lib/lock-parent.pl",
                             "lib/pando.jar",
                             "prometheus/alerts.yaml",
