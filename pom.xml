@@ -62,6 +62,7 @@
     <logstash-encoder.version>9.0</logstash-encoder.version>
     <jspecify.version>1.0.1</jspecify.version>
     <picocli.version>4.7.7</picocli.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
     <jackson.version>2.23.1</jackson.version>
     <jackson3.version>3.3.1</jackson3.version>
     <jetty.version>12.1.16</jetty.version>
@@ -264,6 +265,11 @@
         <groupId>org.eclipse.jetty</groupId>
         <artifactId>jetty-server</artifactId>
         <version>${jetty.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>de.siegmar</groupId>
+        <artifactId>fastcsv</artifactId>
+        <version>${fastcsv.version}</version>
       </dependency>
       <dependency>
         <groupId>me.tongfei</groupId>

@@ -37,16 +37,13 @@
       <groupId>dev.pando</groupId>
       <artifactId>pando-service</artifactId>
     </dependency>
-    <!-- Decodes the changes in a SQLite service's log, which needs no driver. -->
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-sqlite</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>org.xerial</groupId>
-          <artifactId>sqlite-jdbc</artifactId>
-        </exclusion>
-      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
+      <artifactId>pando-jdbc</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.pando</groupId>
@@ -63,6 +60,10 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>de.siegmar</groupId>
+      <artifactId>fastcsv</artifactId>
     </dependency>
     <dependency>
       <groupId>me.tongfei</groupId>
@@ -85,11 +86,6 @@
       <groupId>net.logstash.logback</groupId>
       <artifactId>logstash-logback-encoder</artifactId>
       <version>${logstash-encoder.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>dev.pando</groupId>
-      <artifactId>pando-jdbc</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.pando</groupId>

@@ -107,6 +107,13 @@
                     <exclude>META-INF/NOTICE</exclude>
                   </excludes>
                 </filter>
+                <!-- Its licence is among pando-cli's resources, because this name is that of the Apache License. -->
+                <filter>
+                  <artifact>de.siegmar:fastcsv</artifact>
+                  <excludes>
+                    <exclude>META-INF/LICENSE</exclude>
+                  </excludes>
+                </filter>
                 <filter>
                   <artifact>io.prometheus:*</artifact>
                   <excludes>

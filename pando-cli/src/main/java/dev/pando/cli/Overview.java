@@ -36,7 +36,7 @@ final class Overview {
         Use a service:
           call         Run a command or a query, or list them
           rows         Print the rows of a table
-          sql          Run a read-only SQL statement
+          sql          Run SQL, in a shell or from a script
           agenda       List, retry or drop scheduled commands and undelivered messages
         Coordinate:
           lock         Run a command while holding a lock

@@ -4,9 +4,8 @@ import dev.pando.cli.options.ClientOptions;
 import dev.pando.cli.settings.Settings;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.HistoryFile;
 import java.io.IOException;
-import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -95,7 +94,7 @@ final class ShellCommand implements Callable<Integer> {
                     .terminal(terminal)
                     .parser(new DefaultParser())
                     .completer(shell.completer())
-                    .variable(LineReader.HISTORY_FILE, historyFile())
+                    .variable(LineReader.HISTORY_FILE, HistoryFile.inHome(".pando_history"))
                     .build();
             while (shell.isOpen()) {
                 try {
@@ -109,14 +108,5 @@ final class ShellCommand implements Callable<Integer> {
             }
         }
         return ExitCode.OK.code();
-    }
-
-    /** Returns null, so that no history is saved, if the locale cannot represent the home directory. */
-    private static @Nullable Path historyFile() {
-        try {
-            return Path.of(System.getProperty("user.home"), ".pando_history");
-        } catch (InvalidPathException e) {
-            return null;
-        }
     }
 }

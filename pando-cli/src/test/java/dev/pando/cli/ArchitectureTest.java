@@ -37,6 +37,7 @@ final class ArchitectureTest {
         "map,         map options output support",
         "recipes,     recipes options output support",
         "service,     service options output support",
+        "sql,         sql service options output support",
         "groups,      groups options output support",
         "offline,     offline options output support",
         "access,      access certs options output support",

@@ -25,6 +25,7 @@ final class LicencesTest {
     /** For each library that is not under the Apache License, the phrases that one file must contain. */
     private static final Map<String, List<String>> TEXTS = Map.of(
             "ch.qos.logback", List.of("Eclipse Public License - v 2.0", "Grant of Rights"),
+            "de.siegmar", List.of("Oliver Siegmar", MIT),
             "me.tongfei", List.of("Tongfei Chen", MIT),
             "org.bouncycastle", List.of("Legion of the Bouncy Castle", MIT),
             "org.hdrhistogram", List.of("Gil Tene", BSD),

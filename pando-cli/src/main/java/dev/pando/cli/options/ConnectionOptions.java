@@ -4,9 +4,11 @@ import dev.pando.Groups;
 import dev.pando.NotDoneException;
 import dev.pando.PandoClient;
 import dev.pando.cli.support.PandoFacade;
+import dev.pando.transport.TlsOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -48,6 +50,11 @@ public final class ConnectionOptions {
 
     public Duration timeout() {
         return timeout;
+    }
+
+    /** Returns null without TLS. */
+    public @Nullable TlsOptions tls() {
+        return tls.options();
     }
 
     /** Returns {@code --via} with its value, for a suggested command line. */

@@ -22,27 +22,27 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The base of the commands that address a service. It connects on first use, and finds the service by its name. */
-abstract class ServiceCommand extends DataCommand {
+public abstract class ServiceCommand extends DataCommand {
     /** The largest entry of any cluster. The member rejects a request that exceeds its own limit. */
-    private static final int MAX_INPUT_BYTES = 64 << 20;
+    protected static final int MAX_INPUT_BYTES = 64 << 20;
 
     @Mixin
-    private ClientOptions options = new ClientOptions();
+    protected ClientOptions options = new ClientOptions();
 
     @Option(
             names = "--consistency",
             paramLabel = "HOW",
             converter = ConsistencyConverter.class,
             description = "For a read: linearizable, lease or local. Default: linearizable.")
-    Consistency consistency = Consistency.LINEARIZABLE;
+    protected Consistency consistency = Consistency.LINEARIZABLE;
 
     private @Nullable PandoClient client;
 
-    ServiceCommand(CliContext environment) {
+    protected ServiceCommand(CliContext environment) {
         super(environment);
     }
 
-    private PandoClient client() {
+    protected final PandoClient client() {
         if (client == null) {
             client = options.connect(environment.library());
         }
@@ -61,7 +61,7 @@ abstract class ServiceCommand extends DataCommand {
                         .toList());
     }
 
-    final RemoteService open(String name) {
+    protected final RemoteService open(String name) {
         List<String> known = serviceNames().orElse(List.of(name));
         if (!known.contains(name)) {
             String others = known.isEmpty() ? "it runs none that you may see" : "it runs " + String.join(", ", known);
@@ -88,6 +88,7 @@ abstract class ServiceCommand extends DataCommand {
     protected final void release() {
         if (client != null) {
             client.close();
+            client = null;
         }
     }
 }

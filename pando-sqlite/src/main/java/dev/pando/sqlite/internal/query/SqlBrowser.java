@@ -33,10 +33,6 @@ final class SqlBrowser {
     private static final int MAX_PATTERN_BYTES = 200;
     private static final int MAX_STATEMENT_CHARS = 10_000;
 
-    private static final String TABLES = "SELECT name AS \"table\" FROM sqlite_schema WHERE type IN ('table', 'view')"
-            + " AND name NOT LIKE 'sqlite^_%' ESCAPE '^' AND name NOT IN ('pando_agenda', 'pando_chunks', 'pando_local', 'pando_records',"
-            + " 'pando_reset') ORDER BY name";
-
     private final Link link;
     private final long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(Browse.TIMEOUT_SECONDS);
 
@@ -48,7 +44,7 @@ final class SqlBrowser {
         try {
             confine();
             return switch (request.kind()) {
-                case TABLES -> query(TABLES, request);
+                case TABLES -> query(SchemaQueries.TABLES, request);
                 case ROWS -> rowsOf(request);
                 case SQL -> runStatement(request);
                 case FILE -> throw Browse.noFile();
@@ -79,7 +75,7 @@ final class SqlBrowser {
     }
 
     private RowPage rowsOf(Browse request) throws SQLException {
-        List<String> tables = link.query(TABLES, row -> row.getString(1));
+        List<String> tables = link.query(SchemaQueries.TABLES, row -> row.getString(1));
         String table = tables.stream()
                 .filter(request.text()::equalsIgnoreCase)
                 .findFirst()

@@ -38,6 +38,12 @@ public final class SqlText {
                 .toList();
     }
 
+    /** Returns whether the SQL ends outside any statement, quoted text or block comment. */
+    public static boolean isComplete(String sql) {
+        List<Statement> statements = split(sql + "\nNEXT");
+        return !statements.isEmpty() && statements.getLast().start > sql.length();
+    }
+
     /** Returns the groups of valid SQL at all depths, in the order in which they begin. */
     public static List<Group> groups(String sql) {
         List<Token> tokens = tokens(sql);
