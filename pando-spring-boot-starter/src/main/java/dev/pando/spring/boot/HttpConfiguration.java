@@ -45,6 +45,9 @@ class HttpConfiguration {
             RaftOptions memberOptions,
             ObjectProvider<Handlers<?, ?>> handlers,
             ApplicationContext context) {
+        if (member instanceof AbsentMember) {
+            throw new IllegalStateException(AbsentMember.REASON);
+        }
         List<Service> services =
                 new ArrayList<>(handlers.orderedStream().map(Handlers::service).toList());
         if (DataSourceOrder.driverUrl(context.getEnvironment()) != null

@@ -53,6 +53,11 @@ final class MemberFactory implements FactoryBean<Member>, InitializingBean, Disp
 
     @Override
     public void afterPropertiesSet() {
+        if (driver != null && driver.isClient()) {
+            log.info("This instance starts no Pando member, because spring.datasource.url is a client's URL.");
+            member = AbsentMember.of(driver);
+            return;
+        }
         Member started = isTrainingRun() ? startStandIn() : ShutdownInterrupt.during(this::start);
         member = started.self().isWitness() ? WitnessBean.of(started) : started;
         started.closed().whenComplete((done, failure) -> {

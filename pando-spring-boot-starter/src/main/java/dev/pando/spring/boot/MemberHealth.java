@@ -10,13 +10,17 @@ import java.util.Map;
  * What the health indicator reports, without Spring Boot's health types, which differ between Boot 3 and Boot 4.
  *
  * @param status from {@link Member#readiness}: UP if the member is ready, DOWN if it has stopped or a state machine has
- *     halted, and otherwise OUT_OF_SERVICE, which ends without a restart
+ *     halted, and otherwise OUT_OF_SERVICE, which ends without a restart. A client is UP while it reaches a ready
+ *     member
  */
 record MemberHealth(String status, Map<String, Object> details) {
     static final String CHECK_FAILED = "The Pando health check failed.";
 
-    /** Reads only local state, so the check is cheap. */
+    /** A member reads only local state, so its check is cheap. A client opens a connection. */
     static MemberHealth of(Member member) {
+        if (member instanceof AbsentMember client) {
+            return new MemberHealth(client.reachesCluster() ? "UP" : "OUT_OF_SERVICE", Map.of("client", true));
+        }
         Status status = member.status();
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("member", member.self().toString());

@@ -21,6 +21,9 @@ import org.springframework.core.env.Environment;
  * {@code Handlers} bean, and the handlers named {@code shop} get a {@code ServiceClient} bean named {@code shopClient}.
  * With {@code pando-http}, the property {@code pando.http.listen} serves the member and its services over HTTP.
  *
+ * <p>If {@code spring.datasource.url} is a client's URL, such as {@code jdbc:pando://host1,host2,host3}, no member and no
+ * HTTP server starts. The other beans still exist, but a call that needs a member throws {@link IllegalStateException}.
+ *
  * @apiNote Application API.
  */
 @AutoConfiguration

@@ -64,6 +64,7 @@ public class PandoLockAutoConfiguration {
         Member member = beans.getBeanProvider(Member.class).getIfUnique();
         // A test's mock of the member has no address.
         return Optional.ofNullable(member)
+                .filter(bean -> !(bean instanceof AbsentMember))
                 .map(Member::self)
                 .map(Peer::address)
                 .orElse("process " + ProcessHandle.current().pid());

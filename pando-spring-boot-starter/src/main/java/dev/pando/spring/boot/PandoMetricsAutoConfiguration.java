@@ -3,6 +3,7 @@ package dev.pando.spring.boot;
 import dev.pando.Member;
 import dev.pando.micrometer.PandoMetrics;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -19,9 +20,10 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnBean(Member.class)
 public class PandoMetricsAutoConfiguration {
 
+    /** Returns null on a client of the JDBC driver, which has no member to measure. */
     @Bean
     @ConditionalOnMissingBean
-    PandoMetrics pandoMetrics(Member member) {
-        return new PandoMetrics(member);
+    @Nullable PandoMetrics pandoMetrics(Member member) {
+        return member instanceof AbsentMember ? null : new PandoMetrics(member);
     }
 }

@@ -4,6 +4,12 @@ import dev.pando.Member;
 import dev.pando.RaftOptions;
 import dev.pando.jdbc.internal.member.DriverUrl;
 import dev.pando.jdbc.internal.member.UrlDatabase;
+import dev.pando.jdbc.PandoDataSource;
+import dev.pando.jdbc.internal.member.UrlPrefixes;
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
@@ -11,6 +17,25 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 
 /** Starts the member through the JDBC driver, so that the data source shares it. Loaded only if the driver is used. */
 record SharedDriver(String url) {
+    private static final Logger log = LoggerFactory.getLogger(SharedDriver.class);
+
+    private static final int VALIDATION_TIMEOUT_SECONDS = 5;
+
+    /** Returns whether the URL lists the members to connect to, so that this instance runs none. */
+    boolean isClient() {
+        return UrlPrefixes.isOfClient(url);
+    }
+
+    /** Uses a connection of its own, because a busy pool does not mean that the cluster is out of reach. */
+    boolean canConnect() {
+        try (Connection connection = new PandoDataSource(url).getConnection()) {
+            return connection.isValid(VALIDATION_TIMEOUT_SECONDS);
+        } catch (SQLException e) {
+            log.warn("The Pando health check could not connect. {}", e.getMessage());
+            return false;
+        }
+    }
+
     Member start(RaftOptions options, PandoProperties properties, boolean isListenSet) {
         if (properties.witness()) {
             throw new InvalidConfigurationPropertyValueException(

@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A witness is a member that votes, but runs no state machines. {@link WitnessBean} gives the application this handle
- * in place of a real one. It rejects every command and query. Immutable.
+ * The handle of a state machine on an instance that runs none: see {@link WitnessBean} and {@link AbsentMember}. It
+ * rejects every command and query. Immutable.
+ *
+ * @param reason the message of each rejection
  */
-record UnservedMachine<C, R>(MachineType<C, R> type) implements Machine<C, R> {
+record UnservedMachine<C, R>(MachineType<C, R> type, String reason) implements Machine<C, R> {
     @Override
     public R submit(C command) {
         throw rejection();
@@ -50,7 +52,6 @@ record UnservedMachine<C, R>(MachineType<C, R> type) implements Machine<C, R> {
     }
 
     private IllegalStateException rejection() {
-        return new IllegalStateException("This instance is a witness (pando.witness), so it does not run the state"
-                + " machine '" + type.name() + "'. Make the call on a full member.");
+        return new IllegalStateException(reason);
     }
 }

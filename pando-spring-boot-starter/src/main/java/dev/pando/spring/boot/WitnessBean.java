@@ -26,7 +26,9 @@ final class WitnessBean implements MethodInterceptor {
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
         if (call.getMethod().getName().equals("machine")) {
             MachineType<?, ?> type = (MachineType<?, ?>) Objects.requireNonNull(call.getArguments()[0], "type");
-            return new UnservedMachine<>(type);
+            String reason = "This instance is a witness (pando.witness), so it does not run the state machine '"
+                    + type.name() + "'. Make the call on a full member.";
+            return new UnservedMachine<>(type, reason);
         }
         return call.proceed();
     }
