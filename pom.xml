@@ -516,6 +516,7 @@
         <module>examples/embedded-map</module>
         <module>examples/leader-scheduler</module>
         <module>examples/shop</module>
+        <module>examples/spring-jdbc</module>
         <module>examples/spring-service</module>
         <module>examples/sqlite-log-store</module>
         <module>examples/two-servers</module>

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -90,11 +89,7 @@ final class ComposeTest {
         containers.mount("private/pando-tls-holders/member-pando-1", "/etc/pando/tls");
         containers.mount("private/access", "/etc/pando/access");
         containers.mountOpenVolume(0);
-        Map<String, String> environment = new TreeMap<>();
-        compose.at(path(0, "environment"))
-                .getAsJsonObject()
-                .asMap()
-                .forEach((name, value) -> environment.put(name, value.getAsString()));
+        Map<String, String> environment = compose.entries(path(0, "environment"));
 
         String address = containers.address(0); // not all interfaces
         List<String> run = List.of("pando", "run", "--peers", address, "--listen", address, "--access-file", policy);

@@ -1,6 +1,11 @@
 package dev.pando.packages;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.pando.testsupport.RealClock;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -73,6 +78,31 @@ final class Containers {
         Files.createSymbolicLink(link, dir.resolve(source));
     }
 
+    /** Mounts the files that an example's Dockerfile copies. */
+    void mountImage(Path example) throws IOException {
+        for (String line : Files.readAllLines(example.resolve("Dockerfile"))) {
+            String[] words = line.split(" ", -1);
+            if (words[0].equals("COPY")) {
+                Path source = example.resolve(words[1]);
+                assertThat(source).as("a file of the packaged example").exists();
+                mount(source.toString(), words[2]);
+            }
+        }
+    }
+
+    /**
+     * Returns where one container sees a path under {@code /etc/pando}. From then on, that container sees none of the
+     * paths that {@link #mount} has put there for all.
+     */
+    Path ownMount(int number, String target) throws IOException {
+        Files.createDirectories(ownMounts(number));
+        return Path.of(local(number, target));
+    }
+
+    private Path ownMounts(int number) {
+        return dir.resolve("mounts-" + number);
+    }
+
     Path volume(int number) {
         return dir.resolve("volume-" + number);
     }
@@ -105,6 +135,30 @@ final class Containers {
         return installed.output(local(number, command), local(number, environment));
     }
 
+    /** Returns the sorted addresses of all members, as the CLI in a container reports them. Each must be a voter. */
+    List<String> voters(int number, Map<String, String> environment) throws IOException, InterruptedException {
+        String output = output(number, List.of("pando", "status", "--json"), environment);
+        List<JsonObject> members = json(output).getAsJsonArray("members").asList().stream()
+                .map(JsonElement::getAsJsonObject)
+                .toList();
+        assertThat(members).allMatch(member -> member.get("role").getAsString().matches("leader|voter"));
+        return members.stream()
+                .map(member -> member.get("address").getAsString())
+                .sorted()
+                .toList();
+    }
+
+    /** Parses the CLI's output. Skips the line in which the JVM announces its options. */
+    static JsonObject json(String output) {
+        return JsonParser.parseString(output.substring(output.indexOf('{'))).getAsJsonObject();
+    }
+
+    /** Calls a container's plain HTTP server, and returns the body of its response, which must be a success. */
+    String http(int number, String method, String path) throws IOException, InterruptedException {
+        String curl = "curl --fail-with-body --silent --show-error --noproxy '*' -X " + method;
+        return output(number, List.of("sh", "-c", curl + " http://0.0.0.0:8080" + path), Map.of());
+    }
+
     void killAll() throws InterruptedException {
         installed.killAll();
     }
@@ -118,6 +172,8 @@ final class Containers {
         environment.forEach((name, value) -> local.put(name, local(number, value)));
         local.put("PANDO_TIMEOUT", "2m"); // for clients on a loaded host
         local.put("PANDO_ELECTION_TIMEOUT", RealClock.ELECTION_TIMEOUT.toMillis() + "ms");
+        local.put("SERVER_ADDRESS", ip(number)); // for Spring's web server
+        local.put("SERVER_PORT", String.valueOf(httpPort));
         local.putIfAbsent("JDK_JAVA_OPTIONS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 " + hostsFileOption());
         return local;
     }
@@ -127,13 +183,15 @@ final class Containers {
     }
 
     private String local(int number, String text) {
+        Path mounts = Files.exists(ownMounts(number)) ? ownMounts(number) : dir.resolve("mounts");
         return text.replace("0.0.0.0", ip(number))
                 .replace("PANDO_JVM=", "PANDO_JVM='" + hostsFileOption() + " '") // hooks unset JDK_JAVA_OPTIONS
                 .replace("127.0.0.1:8080", ip(number) + ":" + httpPort)
+                .replace("/dev/tcp/127.0.0.1/8080", "/dev/tcp/" + ip(number) + "/" + httpPort)
                 .replaceAll(":8080\\b", ":" + httpPort)
                 .replaceAll(":10240\\b", ":" + raftPort)
                 .replace("/var/lib/pando", volume(number).toString())
-                .replace("/etc/pando", dir.resolve("mounts").toString())
+                .replace("/etc/pando", mounts.toString())
                 .replace("/opt/app", dir.resolve("app").toString());
     }
 }

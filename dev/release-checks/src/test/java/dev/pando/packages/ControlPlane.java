@@ -124,7 +124,7 @@ final class ControlPlane {
                 "--kubeconfig=kubeconfig",
                 "--secure-port=0",
                 "--leader-elect=false",
-                "--controllers=statefulset,serviceaccount,pvc-protection,garbagecollector,resourcequota");
+                "--controllers=statefulset,deployment,replicaset,serviceaccount,pvc-protection,garbagecollector,resourcequota");
         kubectl("wait --for=create serviceaccount/default --timeout=2m");
     }
 

@@ -4,6 +4,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** A long-running process. A thread reads its output, so that a full pipe never blocks it, and prints each line. */
 final class Daemon {
+    /** Part of the line that a Spring Boot example prints once it has started. */
+    static final String SPRING_STARTED = "Application in ";
+
     private final Process process;
     private final CompletableFuture<Boolean> hasStarted = new CompletableFuture<>();
 
@@ -31,6 +34,12 @@ final class Daemon {
     /** Waits until the process serves requests. Returns false if it has ended instead. */
     boolean awaitStart() {
         return hasStarted.join();
+    }
+
+    /** Sends SIGKILL, and waits until the process has ended. */
+    void kill() {
+        process.toHandle().destroyForcibly();
+        process.onExit().join();
     }
 
     /** Sends SIGTERM, and waits until the process has ended. */

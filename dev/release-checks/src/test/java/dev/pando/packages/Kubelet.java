@@ -3,6 +3,8 @@ package dev.pando.packages;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonStreamParser;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,6 +68,9 @@ final class Kubelet implements AutoCloseable {
     /** The id of the claim whose data each volume holds, by the volume's number. */
     private final Map<Integer, String> claims = new ConcurrentHashMap<>();
 
+    /** Above the number of any claim. Guarded by this object's monitor. */
+    private int nextSpareNumber = 10;
+
     private volatile StopCheck stopCheck = stopped -> {};
     private volatile boolean runsHooks;
 
@@ -124,7 +129,7 @@ final class Kubelet implements AutoCloseable {
     }
 
     private synchronized void observe(JsonObject json) {
-        Pod pod = new Pod(new Manifest("Pod", json));
+        Pod pod = new Pod(new Manifest("Pod", json), nextSpareNumber);
         if (deleted.contains(pod.uid())) {
             return;
         }
@@ -133,6 +138,7 @@ final class Kubelet implements AutoCloseable {
         if (isNew) {
             Running running = new Running(pod, new CompletableFuture<>());
             pods.put(pod.name(), running);
+            nextSpareNumber++;
             notifyAll();
             inBackground(() -> start(running));
         } else if (pod.isTerminating()) {
@@ -146,7 +152,10 @@ final class Kubelet implements AutoCloseable {
     private void start(Running running) throws IOException, InterruptedException {
         Pod pod = running.pod();
         plane.kubectl(BINDING.formatted(pod.name())); // only a bound pod stays until the kubelet has stopped it
-        attachVolume(pod);
+        if (pod.claim().isPresent()) {
+            attachVolume(pod, pod.claim().get());
+        }
+        mountObjects(pod);
         if (!pod.runsPando()) {
             running.daemon().complete(Optional.empty());
             reportReady(pod);
@@ -154,7 +163,7 @@ final class Kubelet implements AutoCloseable {
         }
         Process process = containers.start(pod.number(), pod.command(), pod.environment());
         String startedText =
-                pod.isApplication() ? " serves HTTP at " : " listens on " + containers.address(pod.number());
+                pod.isApplication() ? Daemon.SPRING_STARTED : " listens on " + containers.address(pod.number());
         Daemon daemon = new Daemon(pod.name(), process, startedText);
         running.daemon().complete(Optional.of(daemon));
         if (daemon.awaitStart()) {
@@ -164,8 +173,8 @@ final class Kubelet implements AutoCloseable {
     }
 
     /** Gives the pod an empty volume if its claim is new. */
-    private void attachVolume(Pod pod) throws IOException, InterruptedException {
-        String claim = plane.kubectl("get pvc " + pod.claim() + " --output jsonpath={.metadata.uid}");
+    private void attachVolume(Pod pod, String claimName) throws IOException, InterruptedException {
+        String claim = plane.kubectl("get pvc " + claimName + " --output jsonpath={.metadata.uid}");
         String previous = claims.put(pod.number(), claim);
         Path volume = containers.volume(pod.number());
         if (previous != null && !previous.equals(claim)) {
@@ -174,10 +183,24 @@ final class Kubelet implements AutoCloseable {
         Files.createDirectories(volume);
     }
 
+    /** Writes the files of the pod's secrets and config maps. */
+    private void mountObjects(Pod pod) throws IOException, InterruptedException {
+        for (Map.Entry<String, String> mount : pod.mountedObjects().entrySet()) {
+            Path folder = Files.createDirectories(containers.ownMount(pod.number(), mount.getKey()));
+            String json = plane.kubectl("get " + mount.getValue() + " --output json");
+            boolean isSecret = mount.getValue().startsWith("secret/");
+            Map<String, String> files = new Manifest("", Containers.json(json)).entries("data");
+            for (Map.Entry<String, String> file : files.entrySet()) {
+                byte[] content = file.getValue().getBytes(StandardCharsets.UTF_8);
+                Files.write(folder.resolve(file.getKey()), isSecret ? Base64.getDecoder().decode(content) : content);
+            }
+        }
+    }
+
     /** Probes periodically, as a real kubelet does. */
     private void awaitReadiness(Pod pod) throws IOException, InterruptedException {
         String probe = "curl --fail --silent --insecure --noproxy '*' --retry 300 --retry-delay 1 --retry-all-errors"
-                + " https://0.0.0.0:8080" + pod.readinessPath();
+                + " " + pod.readinessUrl();
         containers.output(pod.number(), List.of("sh", "-c", probe), Map.of());
     }
 
@@ -206,7 +229,7 @@ final class Kubelet implements AutoCloseable {
     }
 
     private void runPreStopHook(Pod pod) throws IOException, InterruptedException {
-        if (!runsHooks) {
+        if (!runsHooks || pod.preStopHook().isEmpty()) {
             return;
         }
         List<String> hook = pod.preStopHook().stream()

@@ -3,9 +3,6 @@ package dev.pando.packages;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import dev.pando.testsupport.ReservedPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,6 +29,7 @@ final class KubernetesTest {
     private static final Path ROOT = Project.root().folder();
     private static final String MANIFESTS = "deploy/kubernetes";
     private static final String EXAMPLE = "examples/spring-service";
+    private static final String JDBC_EXAMPLE = "examples/spring-jdbc";
     private static final String DRY_RUN = "apply --dry-run=server --validate=strict --filename ";
     private static final Pattern EXEC = Pattern.compile("kubectl exec (\\S+) -- (.*)");
     private static final Pattern COPY = Pattern.compile("kubectl cp (.*?)([\\w-]+):(/.*)");
@@ -75,7 +73,7 @@ final class KubernetesTest {
                 .lines()
                 .toList();
         assertThat(manifests)
-                .contains(MANIFESTS + "/pando.yaml", MANIFESTS + "/pando-hosts.yaml", EXAMPLE + "/kubernetes.yaml");
+                .contains(MANIFESTS + "/pando.yaml", MANIFESTS + "/pando-hosts.yaml", EXAMPLE + "/kubernetes.yaml", JDBC_EXAMPLE + "/kubernetes.yaml");
 
         for (String manifest : manifests) {
             plane.kubectl(DRY_RUN + "'" + ROOT.resolve(manifest) + "'");
@@ -161,7 +159,7 @@ final class KubernetesTest {
         assertThat(kubelet.takeDeletions()).containsExactly("pando-host-3 left 3 ready");
         follow("kubectl delete pvc data-pando-host-1");
         assertThat(kubelet.takeDeletions()).containsExactly("pando-host-1 left 2 ready");
-        assertThat(json(exec("pando-host-0", "pando groups list --json"))
+        assertThat(Containers.json(exec("pando-host-0", "pando groups list --json"))
                         .getAsJsonArray("hosts")
                         .asList())
                 .map(host -> host.getAsJsonObject().get("replicas").getAsInt())
@@ -183,7 +181,7 @@ final class KubernetesTest {
     void springExampleFailsNoCallDuringARolloutAndIsRestoredFromABackup() throws Exception {
         startControlPlane("notes");
         shell("cp '" + ROOT.resolve(EXAMPLE) + "/kubernetes.yaml' .");
-        mountTheExamplesImage();
+        containers.mountImage(ROOT.resolve(EXAMPLE));
         startPods("notes");
         kubelet.setRunsHooks(true);
         assertThat(voters("notes-0")).isEqualTo(addresses(3));
@@ -211,6 +209,47 @@ final class KubernetesTest {
         assertThat(kubelet.failures()).isEmpty();
     }
 
+    @Test
+    void jdbcExampleKeepsThreeMembersWhileClientsScaleAndMembersRestart() throws Exception {
+        startControlPlane("guests");
+        shell("cp '" + ROOT.resolve(JDBC_EXAMPLE) + "/kubernetes.yaml' .");
+        containers.mountImage(ROOT.resolve(JDBC_EXAMPLE));
+        startPods("guests");
+        kubelet.setRunsHooks(true);
+
+        List<Pod> clients = scaleClients(2);
+        containers.http(clients.get(0).number(), "PUT", "/guests/ann");
+        containers.http(clients.get(1).number(), "PUT", "/guests/bob");
+        assertThat(voters("guests-0")).isEqualTo(addresses(3));
+
+        scaleClients(0);
+        int client = scaleClients(1).getFirst().number();
+        kubelet.takeDeletions();
+        plane.kubectl("rollout restart statefulset/guests");
+        plane.kubectl("rollout status statefulset/guests");
+        assertThat(kubelet.takeDeletions()) // two members and the client
+                .containsExactly("guests-2 left 3 ready", "guests-1 left 3 ready", "guests-0 left 3 ready");
+
+        containers.http(client, "PUT", "/guests/cy");
+        assertThat(containers.http(2, "GET", "/guests")).isEqualTo("[\"ann\",\"bob\",\"cy\"]");
+        assertThat(voters("guests-0")).isEqualTo(addresses(3));
+        assertThat(plane.kubectl("get pvc --output jsonpath={.items[*].metadata.name}"))
+                .isEqualTo("data-guests-0 data-guests-1 data-guests-2");
+        assertThat(kubelet.failures()).isEmpty();
+    }
+
+    /** Sets the number of clients, as the autoscaler does, and returns them once they are ready. */
+    private List<Pod> scaleClients(int count) throws IOException, InterruptedException {
+        plane.kubectl("scale deployment/guests-client --replicas=" + count);
+        plane.kubectl("rollout status deployment/guests-client");
+        if (count == 0) {
+            plane.kubectl("wait --for=delete pod --selector app.kubernetes.io/component=client --timeout=2m");
+        }
+        List<Pod> clients = kubelet.readyPods().stream().filter(pod -> pod.claim().isEmpty()).toList();
+        assertThat(clients).hasSize(count);
+        return clients;
+    }
+
     private String curl(int pod, String command) throws IOException, InterruptedException {
         return containers.output(pod, List.of("sh", "-c", command), NoteWriters.NO_PROXY);
     }
@@ -229,19 +268,6 @@ final class KubernetesTest {
             jar --update --no-compress --file restore.jar BOOT-INF/classes/com/example/Restore.class
             mv restore.jar app/app.jar
             """);
-    }
-
-    /** Mounts the files that the Dockerfile copies. */
-    private void mountTheExamplesImage() throws IOException {
-        Path example = ROOT.resolve(EXAMPLE);
-        for (String line : Files.readAllLines(example.resolve("Dockerfile"))) {
-            String[] words = line.split(" ", -1);
-            if (words[0].equals("COPY")) {
-                Path source = example.resolve(words[1]);
-                assertThat(source).as("a file of the packaged example").exists();
-                containers.mount(source.toString(), words[2]);
-            }
-        }
     }
 
     private void startControlPlane(String set) throws Exception {
@@ -263,8 +289,6 @@ final class KubernetesTest {
      */
     private void startPods(String set) throws Exception {
         plane.kubectl("create quota all --hard=requests.cpu=10,requests.memory=20Gi,limits.memory=20Gi");
-        containers.mount("pando-tls-holders/member-_." + set, "/etc/pando/tls");
-        containers.mount("access.policy", "/etc/pando/access/access.policy");
         kubelet = new Kubelet(plane, containers);
         follow("pando certs '*." + set + "'");
     }
@@ -315,16 +339,7 @@ final class KubernetesTest {
     }
 
     private List<String> voters(String pod) throws IOException, InterruptedException {
-        return json(exec(pod, "pando status --json")).getAsJsonArray("members").asList().stream()
-                .map(JsonElement::getAsJsonObject)
-                .filter(member -> member.get("role").getAsString().matches("leader|voter"))
-                .map(member -> member.get("address").getAsString())
-                .sorted()
-                .toList();
-    }
-
-    /** Skips the line in which the JVM announces its options. */
-    private static JsonObject json(String output) {
-        return JsonParser.parseString(output.substring(output.indexOf('{'))).getAsJsonObject();
+        Pod running = kubelet.awaitRunning(pod);
+        return containers.voters(running.number(), running.environment());
     }
 }

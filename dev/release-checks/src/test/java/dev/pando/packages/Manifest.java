@@ -46,6 +46,13 @@ record Manifest(String kind, JsonObject json) {
                 .toList();
     }
 
+    /** Returns the entries of the map at a path. */
+    Map<String, String> entries(String path) {
+        Map<String, String> entries = new TreeMap<>();
+        at(path).getAsJsonObject().asMap().forEach((name, value) -> entries.put(name, value.getAsString()));
+        return entries;
+    }
+
     /** Returns the first container's environment variables that have literal values. */
     Map<String, String> environment() {
         return environment("spec/template/spec/containers/0/env");

@@ -4,11 +4,17 @@ import com.google.gson.JsonElement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 
-/** A pod with one container and one volume claim, as the API server reports it. */
-record Pod(Manifest manifest) {
+/**
+ * A pod with one container and at most one volume claim, as the API server reports it.
+ *
+ * @param spareNumber the {@link #number} of a pod without a claim
+ */
+record Pod(Manifest manifest, int spareNumber) {
     private static final String CONTAINER = "spec/containers/0/";
 
     String name() {
@@ -33,24 +39,49 @@ record Pod(Manifest manifest) {
         return command().get(0).equals("java");
     }
 
+    /** Returns the hook's command, which is empty if the hook only sleeps. */
     List<String> preStopHook() {
+        if (manifest.at(CONTAINER + "lifecycle/preStop/exec") == null) {
+            return List.of();
+        }
         return manifest.texts(CONTAINER + "lifecycle/preStop/exec/command");
     }
 
-    String claim() {
+    Optional<String> claim() {
         return manifest.at("spec/volumes").getAsJsonArray().asList().stream()
                 .map(volume -> volume.getAsJsonObject().getAsJsonObject("persistentVolumeClaim"))
                 .filter(Objects::nonNull)
                 .map(claim -> claim.get("claimName").getAsString())
-                .findFirst()
-                .orElseThrow();
+                .findFirst();
+    }
+
+    /** Returns the mounted secrets and config maps, such as {@code secret/pando-tls}, by their paths. */
+    Map<String, String> mountedObjects() {
+        Map<String, String> byVolume = new TreeMap<>();
+        for (JsonElement element : manifest.at("spec/volumes").getAsJsonArray()) {
+            Manifest volume = new Manifest("", element.getAsJsonObject());
+            String name = volume.at("name").getAsString();
+            if (volume.at("secret") != null) {
+                byVolume.put(name, "secret/" + volume.at("secret/secretName").getAsString());
+            } else if (volume.at("configMap") != null) {
+                byVolume.put(name, "configmap/" + volume.at("configMap/name").getAsString());
+            }
+        }
+        Map<String, String> byPath = new TreeMap<>();
+        for (JsonElement element : manifest.at(CONTAINER + "volumeMounts").getAsJsonArray()) {
+            String object = byVolume.get(element.getAsJsonObject().get("name").getAsString());
+            if (object != null) {
+                byPath.put(element.getAsJsonObject().get("mountPath").getAsString(), object);
+            }
+        }
+        return byPath;
     }
 
     /**
      * Returns the number at the end of the claim's name, which selects the volume and address in {@link Containers}.
      */
     int number() {
-        return Integer.parseInt(claim().replaceAll(".*-", ""));
+        return claim().map(claim -> Integer.parseInt(claim.replaceAll(".*-", ""))).orElse(spareNumber);
     }
 
     List<String> command() {
@@ -70,8 +101,9 @@ record Pod(Manifest manifest) {
         return environment;
     }
 
-    String readinessPath() {
-        return manifest.at(CONTAINER + "readinessProbe/httpGet/path").getAsString();
+    String readinessUrl() {
+        String scheme = manifest.at(CONTAINER + "readinessProbe/httpGet/scheme").getAsString();
+        return scheme.toLowerCase(Locale.ROOT) + "://0.0.0.0:8080" + manifest.at(CONTAINER + "readinessProbe/httpGet/path").getAsString();
     }
 
     /** Returns the settings on which admission policies decide. */
