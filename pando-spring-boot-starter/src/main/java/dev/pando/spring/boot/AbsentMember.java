@@ -18,6 +18,7 @@ interface AbsentMember extends Member {
     /** Returns whether a member of the URL accepts a connection, and is ready. */
     boolean reachesCluster();
 
+    @SuppressWarnings("ReferenceEquality") // implements the equals method itself
     static AbsentMember of(SharedDriver driver) {
         InvocationHandler calls = (proxy, method, arguments) -> switch (method.getName()) {
             case "reachesCluster" -> driver.canConnect();

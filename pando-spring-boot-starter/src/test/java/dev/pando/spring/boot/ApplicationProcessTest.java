@@ -173,6 +173,10 @@ final class ApplicationProcessTest {
         Process application = java("-Dspring.aot.enabled=true", MAIN, "--pando.found=true", "--pando.listen=:0");
 
         assertThat(outputOf(application, 0)).contains("visits=1 sum=101", "aot=true locked=true");
+
+        // Only the URL at run time decides whether a member starts. This application uses a recipe, and never connects.
+        Process client = java("-Dspring.aot.enabled=true", MAIN, "--spring.datasource.url=jdbc:pando://localhost");
+        assertThat(outputOf(client, 1)).contains(AbsentMember.REASON);
     }
 
     /** Writes source files to "sources", and resources and classes to "generated". */
