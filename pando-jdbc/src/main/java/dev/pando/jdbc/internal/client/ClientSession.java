@@ -75,7 +75,7 @@ final class ClientSession implements SessionChannel.Waits {
     private enum Phase {
         CONNECTING,
         OPEN,
-        /** Like {@link #OPEN}, while rows that nobody wants are skipped. */
+        /** Like {@link #OPEN}, while unwanted rows are skipped. */
         DISCARDING,
         /** The member has not responded in time. */
         UNRESPONSIVE

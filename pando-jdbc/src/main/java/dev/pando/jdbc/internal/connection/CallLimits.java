@@ -38,7 +38,7 @@ public final class CallLimits {
     /** Whether that thread was interrupted during the running call. */
     private volatile boolean isClientInterrupted;
 
-    /** The longest text or blob that a query on a snapshot may handle; 0 for SQLite's own limit. */
+    /** The longest text or blob that a statement may handle; 0 for SQLite's own limit. */
     private int maxValueBytes;
 
     private Runnable onProgress = () -> {};

@@ -272,7 +272,12 @@ final class Draft implements Drafter {
 
     private <T> StepResult<T> runOn(Recording current, Step<T> step, long dateMs) {
         attempt.startStatement(dateMs);
-        return StepResult.of(step, current.pool(), current.backend());
+        current.limitValues(limits.maxValueBytes());
+        try {
+            return StepResult.of(step, current.pool(), current.backend());
+        } finally {
+            current.limitValues(0);
+        }
     }
 
     private Recording restore(DriverStore current, RecordedDatabase writer, Chain beneath) throws SQLException {

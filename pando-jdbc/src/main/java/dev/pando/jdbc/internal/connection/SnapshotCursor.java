@@ -7,6 +7,7 @@ import dev.pando.sqlite.internal.jdbc.Rows;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,9 +61,15 @@ public final class SnapshotCursor implements Cursor {
         return snapshot.read(statement::shape).columns();
     }
 
-    /** See {@link Rows#undecodedRowOf}. */
-    public List<@Nullable Object> undecodedRow(IntConsumer onCopy) throws SQLException {
-        return snapshot.read(() -> Rows.undecodedRowOf(rows, onCopy));
+    /** Moves to the next row, and returns it as {@link Rows#undecodedRowOf} does. Returns null after the last one. */
+    public @Nullable List<@Nullable Object> nextUndecoded(IntConsumer onCopy) throws SQLException {
+        limits.limitCall(timeoutSeconds);
+        return snapshot.read(() -> copyNext(onCopy)).orElse(null);
+    }
+
+    private Optional<List<@Nullable Object>> copyNext(IntConsumer onCopy) throws SQLException {
+        boolean hasRow = rows.next();
+        return hasRow ? Optional.of(Rows.undecodedRowOf(rows, onCopy)) : Optional.empty();
     }
 
     @Override

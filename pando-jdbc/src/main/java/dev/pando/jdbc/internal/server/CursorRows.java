@@ -56,13 +56,12 @@ final class CursorRows implements RowStream {
     @Override
     public @Nullable List<@Nullable Object> next() throws SQLException {
         currentRow.release();
-        boolean hasRow = cursor.next();
-        if (!hasRow) {
-            return null;
-        }
-        returnedRows++;
         try {
-            return cursor.undecodedRow(onCopy);
+            List<@Nullable Object> row = cursor.nextUndecoded(onCopy);
+            if (row != null) {
+                returnedRows++;
+            }
+            return row;
         } catch (Shortage e) {
             throw e.error;
         }

@@ -97,7 +97,7 @@ public final class PrivateReader implements Backend, AutoCloseable {
             work.run();
         } finally {
             reader.lendTo(state, shouldStop);
-            reader.limitValues(maxValueBytes);
+            link.limitValues(maxValueBytes);
         }
     }
 
@@ -290,6 +290,6 @@ public final class PrivateReader implements Backend, AutoCloseable {
     /** See {@link Snapshot#limitValues}. */
     public void limitValues(int maxBytes) {
         maxValueBytes = maxBytes;
-        reader.limitValues(maxBytes);
+        link.limitValues(maxBytes);
     }
 }

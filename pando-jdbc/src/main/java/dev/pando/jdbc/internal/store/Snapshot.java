@@ -109,7 +109,7 @@ public final class Snapshot implements Backend {
     /** Makes a statement fail that handles a longer text or blob. 0 means SQLite's own limit. */
     public synchronized void limitValues(int maxBytes) {
         if (!isReturned) {
-            reader.limitValues(maxBytes);
+            reader.link.limitValues(maxBytes);
         }
     }
 

@@ -12,15 +12,11 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.sqlite.SQLiteLimits;
 
 /** A read-only connection that serves one {@link Snapshot} at a time. */
 final class SnapshotReader {
     private static final int MAX_IDLE_SQL_CHARS = 64 << 10;
     private static final int STEPS_PER_CHECK = 10_000;
-
-    /** The limit that sqlite-jdbc sets on the length of a value. */
-    private static final int DEFAULT_MAX_LENGTH = 1_000_000_000;
 
     final Link link;
     final StatementPool pool;
@@ -39,7 +35,6 @@ final class SnapshotReader {
     private @Nullable Head pinned;
 
     private long schemaVersion = Long.MIN_VALUE;
-    private int maxValueBytes;
 
     SnapshotReader(Link link, long openedAtReloads) {
         this.link = link;
@@ -80,22 +75,8 @@ final class SnapshotReader {
         borrowerState = borrowerState.with(counters);
     }
 
-    /** See {@link Snapshot#limitValues}. The limit ends with the loan. */
-    void limitValues(int maxBytes) {
-        if (maxBytes == maxValueBytes) {
-            return;
-        }
-        try {
-            int length = maxBytes == 0 ? DEFAULT_MAX_LENGTH : maxBytes;
-            link.connection.getDatabase().limit(SQLiteLimits.SQLITE_LIMIT_LENGTH.getId(), length);
-        } catch (SQLException e) {
-            throw link.links.failure(e);
-        }
-        maxValueBytes = maxBytes;
-    }
-
     void endLoan() {
-        limitValues(0);
+        link.limitValues(0);
         shouldStop = () -> false;
     }
 

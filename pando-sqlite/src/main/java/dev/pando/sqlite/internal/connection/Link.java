@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.ProgressHandler;
 import org.sqlite.SQLiteCommitListener;
+import org.sqlite.SQLiteLimits;
 import org.sqlite.core.Codes;
 import org.sqlite.core.DB;
 
@@ -26,11 +27,15 @@ public final class Link implements AutoCloseable {
     /** A prefix that keeps the driver from querying the generated key after SQL that starts like an insert. */
     private static final String WITHOUT_GENERATED_KEYS = "/**/";
 
+    private static final int DEFAULT_MAX_VALUE_BYTES = 1_000_000_000;
+
     public final TrackingConnection connection;
     public final Links links;
 
     /** Matters only on the connection that changes a database. */
     public final WriteGate gate = new WriteGate();
+
+    private int maxValueBytes;
 
     private final boolean isReadOnly;
     private final Map<String, PreparedStatement> prepared = new HashMap<>();
@@ -263,5 +268,19 @@ public final class Link implements AutoCloseable {
         } catch (SQLException e) {
             throw links.failure(e);
         }
+    }
+
+    /** Makes statements fail that handle a longer value or stored row. With 0, the limit is that of sqlite-jdbc. */
+    public void limitValues(int maxBytes) {
+        if (maxBytes == maxValueBytes) {
+            return;
+        }
+        try {
+            int length = maxBytes == 0 ? DEFAULT_MAX_VALUE_BYTES : maxBytes;
+            connection.getDatabase().limit(SQLiteLimits.SQLITE_LIMIT_LENGTH.getId(), length);
+        } catch (SQLException e) {
+            throw links.failure(e);
+        }
+        maxValueBytes = maxBytes;
     }
 }

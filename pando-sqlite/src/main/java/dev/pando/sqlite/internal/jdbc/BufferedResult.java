@@ -5,7 +5,6 @@ import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("unchecked") // the driver implements getObject(int, Map) with a raw type
 final class BufferedResult extends DeclaredColumns implements Cursor {
-    private static final Set<String> PLAIN_GETTERS = Set.of("getString", "getLong", "getDouble", "getInt");
-
     private final StatementPool pool;
     private final Compiled echo;
     private final RowStream rows;
@@ -71,7 +68,7 @@ final class BufferedResult extends DeclaredColumns implements Cursor {
         if (getter.equals("wasNull")) {
             return current.get(markCol(lastCol)) == null;
         }
-        if (arguments.length != 1 || !PLAIN_GETTERS.contains(getter)) {
+        if (arguments.length != 1 || !isPlain(getter)) {
             return null;
         }
         int column = arguments[0] instanceof String name ? findColumn(name) : (Integer) arguments[0];
@@ -81,6 +78,13 @@ final class BufferedResult extends DeclaredColumns implements Cursor {
             case "getLong" -> value instanceof Long ? value : null;
             case "getDouble" -> value instanceof Double ? value : null;
             default -> value instanceof Long number && number == number.intValue() ? number.intValue() : null;
+        };
+    }
+
+    private static boolean isPlain(String getter) {
+        return switch (getter) {
+            case "getString", "getLong", "getDouble", "getInt" -> true;
+            default -> false;
         };
     }
 

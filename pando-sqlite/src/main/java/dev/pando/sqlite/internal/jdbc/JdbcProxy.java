@@ -8,7 +8,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
@@ -17,9 +16,6 @@ abstract class JdbcProxy<T> implements InvocationHandler {
     private static final Object[] NO_ARGUMENTS = {};
 
     static final String CONNECTION_CLOSED = "08003";
-
-    /** The methods that must not wait for another thread's call. */
-    private static final Set<String> WITHOUT_TURN = Set.of("cancel", "equals", "hashCode", "toString");
 
     final Connections connections;
     final T proxy;
@@ -75,7 +71,7 @@ abstract class JdbcProxy<T> implements InvocationHandler {
     public final @Nullable Object invoke(Object self, Method method, Object @Nullable [] given) throws SQLException {
         Object[] arguments = given == null ? NO_ARGUMENTS : given;
         Lock turns = connections.turns;
-        if (turns == null || WITHOUT_TURN.contains(method.getName())) {
+        if (turns == null || !waitsForTurn(method)) {
             return dispatch(self, method, arguments);
         }
         try {
@@ -83,6 +79,13 @@ abstract class JdbcProxy<T> implements InvocationHandler {
         } finally {
             connections.closeIfRequired();
         }
+    }
+
+    private static boolean waitsForTurn(Method method) {
+        return switch (method.getName()) {
+            case "cancel", "equals", "hashCode", "toString" -> false;
+            default -> true;
+        };
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.pando.sqlite.internal.transactional;
 
 import dev.pando.sqlite.internal.changes.Setting;
 import dev.pando.sqlite.internal.changes.Spool;
+import dev.pando.sqlite.internal.connection.Link;
 import dev.pando.sqlite.internal.jdbc.Backend;
 import dev.pando.sqlite.internal.jdbc.StatementPool;
 import dev.pando.sqlite.internal.transactional.engine.WriteEngine;
@@ -54,6 +55,11 @@ public final class Recording implements AutoCloseable {
 
     public StatementPool pool() {
         return engine.pool;
+    }
+
+    /** See {@link Link#limitValues}. The caller must lift the limit before other work uses the database. */
+    public void limitValues(int maxBytes) {
+        engine.link.limitValues(maxBytes);
     }
 
     /** Called before the database rolls the transaction back. */
