@@ -99,9 +99,9 @@ final class ClientLimitsTest {
         }
         failsWith("22001", () -> rows(db, "SELECT zeroblob(900000000)"));
         failsWith("22001", () -> rows(db, "BEGIN", "INSERT INTO t VALUES (1)", "SELECT zeroblob(900000000) FROM t"));
+        rows(db, "ROLLBACK");
         failsWith("22001", () -> rows(db, "INSERT INTO t VALUES (zeroblob(900000000))"));
         failsWith("22001", () -> rows(db, "INSERT INTO t VALUES (printf('%.*c', 20000000, 'x'))"));
-        rows(db, "ROLLBACK");
         Connection withOwnTable = connect();
         failsWith(
                 "22001",
