@@ -2,10 +2,10 @@ package dev.pando.packages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.testsupport.RealClock;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -93,7 +93,9 @@ final class JdbcComposeTest {
     }
 
     private void awaitUp(int number, Daemon container) throws IOException, InterruptedException {
-        assertThat(container.awaitStart()).as("container %d has started", number).isTrue();
+        assertThat(container.awaitStart())
+                .as("container %d has started", number)
+                .isTrue();
         awaitHealth(number, true);
     }
 

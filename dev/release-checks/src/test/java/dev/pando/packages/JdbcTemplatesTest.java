@@ -74,8 +74,8 @@ final class JdbcTemplatesTest {
     void startupProbesOutlastTheWaitForOtherInstances() {
         Manifest settings = Manifest.in(EXAMPLE.resolve("src/main/resources/application.yaml"))
                 .getFirst();
-        long poolWaitMs =
-                settings.at("spring/datasource/hikari.initialization-fail-timeout").getAsLong();
+        long poolWaitMs = settings.at("spring/datasource/hikari.initialization-fail-timeout")
+                .getAsLong();
 
         assertThat(settings.at("pando/join-timeout").getAsString())
                 .isEqualTo(allowedStartTime(members).toDays() + "d");
@@ -83,7 +83,8 @@ final class JdbcTemplatesTest {
     }
 
     private static Duration allowedStartTime(Manifest workload) {
-        long periodSeconds = workload.at(CONTAINER + "startupProbe/periodSeconds").getAsLong();
+        long periodSeconds =
+                workload.at(CONTAINER + "startupProbe/periodSeconds").getAsLong();
         long failures = workload.at(CONTAINER + "startupProbe/failureThreshold").getAsLong();
         return Duration.ofSeconds(periodSeconds * failures);
     }

@@ -4,10 +4,10 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonStreamParser;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -192,7 +192,9 @@ final class Kubelet implements AutoCloseable {
             Map<String, String> files = new Manifest("", Containers.json(json)).entries("data");
             for (Map.Entry<String, String> file : files.entrySet()) {
                 byte[] content = file.getValue().getBytes(StandardCharsets.UTF_8);
-                Files.write(folder.resolve(file.getKey()), isSecret ? Base64.getDecoder().decode(content) : content);
+                Files.write(
+                        folder.resolve(file.getKey()),
+                        isSecret ? Base64.getDecoder().decode(content) : content);
             }
         }
     }

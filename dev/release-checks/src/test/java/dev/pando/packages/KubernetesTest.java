@@ -73,7 +73,11 @@ final class KubernetesTest {
                 .lines()
                 .toList();
         assertThat(manifests)
-                .contains(MANIFESTS + "/pando.yaml", MANIFESTS + "/pando-hosts.yaml", EXAMPLE + "/kubernetes.yaml", JDBC_EXAMPLE + "/kubernetes.yaml");
+                .contains(
+                        MANIFESTS + "/pando.yaml",
+                        MANIFESTS + "/pando-hosts.yaml",
+                        EXAMPLE + "/kubernetes.yaml",
+                        JDBC_EXAMPLE + "/kubernetes.yaml");
 
         for (String manifest : manifests) {
             plane.kubectl(DRY_RUN + "'" + ROOT.resolve(manifest) + "'");
@@ -245,7 +249,9 @@ final class KubernetesTest {
         if (count == 0) {
             plane.kubectl("wait --for=delete pod --selector app.kubernetes.io/component=client --timeout=2m");
         }
-        List<Pod> clients = kubelet.readyPods().stream().filter(pod -> pod.claim().isEmpty()).toList();
+        List<Pod> clients = kubelet.readyPods().stream()
+                .filter(pod -> pod.claim().isEmpty())
+                .toList();
         assertThat(clients).hasSize(count);
         return clients;
     }

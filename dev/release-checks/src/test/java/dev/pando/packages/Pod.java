@@ -3,8 +3,8 @@ package dev.pando.packages;
 import com.google.gson.JsonElement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -81,7 +81,8 @@ record Pod(Manifest manifest, int spareNumber) {
      * Returns the number at the end of the claim's name, which selects the volume and address in {@link Containers}.
      */
     int number() {
-        return claim().map(claim -> Integer.parseInt(claim.replaceAll(".*-", ""))).orElse(spareNumber);
+        return claim().map(claim -> Integer.parseInt(claim.replaceAll(".*-", "")))
+                .orElse(spareNumber);
     }
 
     List<String> command() {
@@ -103,7 +104,8 @@ record Pod(Manifest manifest, int spareNumber) {
 
     String readinessUrl() {
         String scheme = manifest.at(CONTAINER + "readinessProbe/httpGet/scheme").getAsString();
-        return scheme.toLowerCase(Locale.ROOT) + "://0.0.0.0:8080" + manifest.at(CONTAINER + "readinessProbe/httpGet/path").getAsString();
+        return scheme.toLowerCase(Locale.ROOT) + "://0.0.0.0:8080"
+                + manifest.at(CONTAINER + "readinessProbe/httpGet/path").getAsString();
     }
 
     /** Returns the settings on which admission policies decide. */

@@ -10,8 +10,11 @@ import java.util.regex.Pattern;
 
 /** Reads the code blocks of the pages about Kubernetes. */
 final class Runbook {
-    private static final List<String> PAGES =
-            List.of("operations/deployment.md", "operations/backup.md", "guide/spring-boot.md", "../examples/spring-jdbc/README.md");
+    private static final List<String> PAGES = List.of(
+            "operations/deployment.md",
+            "operations/backup.md",
+            "guide/spring-boot.md",
+            "../examples/spring-jdbc/README.md");
 
     private Runbook() {}
 

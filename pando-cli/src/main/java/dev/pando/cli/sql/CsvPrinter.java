@@ -21,7 +21,7 @@ final class CsvPrinter implements ResultPrinter {
     private static final Pattern FORMULA =
             Pattern.compile("[\\t\\r\\n]|['\\s\\p{Z}\\p{Cc}\\p{Cf}]*+[-=+@\uff0d\uff1d\uff0b\uff20]");
 
-    private static final QuoteStrategy ALL_TEXT = new QuoteStrategy() {
+    private final QuoteStrategy allText = new QuoteStrategy() {
         @Override
         public boolean quoteEmpty(int line, int field) {
             return true;
@@ -29,15 +29,18 @@ final class CsvPrinter implements ResultPrinter {
 
         @Override
         public boolean quoteValue(int line, int field, String value) {
-            return !NUMBER.matcher(value).matches();
+            return currentRow.isEmpty() || !currentRow.get(field).isNumber();
         }
     };
 
     private final CsvWriter writer;
 
+    /** Empty while the header is written. */
+    private List<JsonNode> currentRow = List.of();
+
     CsvPrinter(PrintStream out) {
         this.writer = CsvWriter.builder()
-                .quoteStrategy(ALL_TEXT)
+                .quoteStrategy(allText)
                 .lineDelimiter(LineDelimiter.PLATFORM)
                 .build(out);
     }
@@ -49,6 +52,7 @@ final class CsvPrinter implements ResultPrinter {
 
     @Override
     public void row(List<JsonNode> cells) {
+        currentRow = cells;
         CsvWriter.CsvWriterRecord record = writer.writeRecord();
         for (JsonNode cell : cells) {
             record.writeField(cell.isNull() ? null : inert(Cells.textOf(cell)));

@@ -15,6 +15,11 @@ final class InputSplitter {
     /** The end of a line that may complete a statement or a comment. Other lines need no scan of all pending text. */
     private static final Pattern POSSIBLE_END = Pattern.compile("(;|\\*/)\\s*+(--|$)");
 
+    private static final Pattern COMMAND = Pattern.compile("\\.(tables|schema|mode|help|quit|exit)(\\s.*|;)?");
+
+    /** How other SQL shells are ended. */
+    private static final Pattern EXIT = Pattern.compile("(?i)(exit|quit|\\\\q);?");
+
     private final StringBuilder pending = new StringBuilder();
 
     /** The number of the latest line, from 1. */
@@ -37,8 +42,14 @@ final class InputSplitter {
         if (isFirst && text.stripLeading().startsWith(".")) {
             return List.of(new Input(line, text.strip()));
         }
+        if (isFirst && EXIT.matcher(text.strip()).matches()) {
+            return List.of(new Input(line, ".quit"));
+        }
         if (isFirst) {
             firstLine = line;
+        } else if (COMMAND.matcher(text.strip()).matches() && SqlText.isComplete(pending + ";")) {
+            throw new CommandException(
+                    ExitCode.USAGE, "line " + firstLine + ": The statement has no semicolon, so it was not run.");
         }
         pending.append(text).append('\n');
         if (pending.length() > MAX_PENDING_CHARS) {

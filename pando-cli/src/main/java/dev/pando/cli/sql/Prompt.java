@@ -2,6 +2,7 @@ package dev.pando.cli.sql;
 
 import dev.pando.cli.sql.Database.Transaction;
 import dev.pando.cli.sql.InputSplitter.Input;
+import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ErrorReport;
 import dev.pando.cli.support.ExitCode;
 import java.nio.file.Path;
@@ -42,14 +43,20 @@ final class Prompt {
 
     /** Lets Enter start another line while a statement is incomplete, so that the history has whole statements. */
     private static ParsedLine parse(String entry, int cursor, Parser.ParseContext context) {
-        if (context == Parser.ParseContext.ACCEPT_LINE) {
-            InputSplitter splitter = new InputSplitter();
-            entry.lines().forEach(splitter::add);
-            if (splitter.isPending()) {
-                throw new EOFError(-1, cursor, "The statement is incomplete.");
-            }
+        if (context == Parser.ParseContext.ACCEPT_LINE && isIncomplete(entry)) {
+            throw new EOFError(-1, cursor, "The statement is incomplete.");
         }
         return new DefaultParser().parse(entry, cursor, Parser.ParseContext.COMPLETE);
+    }
+
+    private static boolean isIncomplete(String entry) {
+        InputSplitter splitter = new InputSplitter();
+        try {
+            entry.lines().forEach(splitter::add);
+            return splitter.isPending();
+        } catch (CommandException e) {
+            return false; // running the entry reports the mistake
+        }
     }
 
     void run() {
@@ -81,10 +88,10 @@ final class Prompt {
     private void runEntry(String entry) {
         InputSplitter splitter = new InputSplitter();
         List<Input> inputs = new ArrayList<>();
-        entry.lines().forEach(line -> inputs.addAll(splitter.add(line)));
         shell.cancellation.reset();
         Transaction before = shell.transaction();
         try {
+            entry.lines().forEach(line -> inputs.addAll(splitter.add(line)));
             for (Input input : inputs) {
                 before = shell.transaction();
                 if (shell.isOpen()) {

@@ -1,6 +1,7 @@
 package dev.pando.cli.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.cli.sql.InputSplitter.Input;
 import java.util.List;
@@ -36,5 +37,17 @@ final class InputSplitterTest {
                 .containsExactly(
                         new Input(3, ".tables"), new Input(5, "SELECT ';\n.quit';"), new Input(6, "SELECT\n2;"));
         assertThat(splitter.finish()).containsExactly(new Input(9, "SELECT 3"));
+    }
+
+    @Test
+    void commandAfterAStatementWithoutASemicolonRunsNeither() {
+        assertThatThrownBy(() -> add("DELETE FROM t\n.quit"))
+                .hasMessage("line 1: The statement has no semicolon, so it was not run.");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"exit", "QUIT;", "\\q"})
+    void wordsOfOtherShellsExit(String word) {
+        assertThat(add(word)).containsExactly(new Input(1, ".quit"));
     }
 }

@@ -266,7 +266,7 @@ final class SqlCommandTest {
                                 + line.path("outcome").asText() + ": "
                                 + line.path("action").asText()))
                 .containsExactly(
-                        "cert:ann allowed: run SQL DELETE as user " + user,
-                        "cert:bob denied: run SQL UPDATE as user " + user);
+                        "cert:ann allowed: run SQL DELETE on items as user " + user,
+                        "cert:bob denied: run SQL UPDATE on items as user " + user);
     }
 }

@@ -341,7 +341,7 @@ final class Scenarios {
             }
             db.setReadOnly(false);
             db.setClientInfo(MemberDatabase.KEEP_LOCK, "false");
-            return true;
+            return !isClosed(); // ending a client's transaction may have run into its network timeout
         } catch (SQLException e) {
             require(
                     e.getSQLState().startsWith("08") && isClosed(),

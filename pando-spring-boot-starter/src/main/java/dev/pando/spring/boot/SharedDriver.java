@@ -2,17 +2,17 @@ package dev.pando.spring.boot;
 
 import dev.pando.Member;
 import dev.pando.RaftOptions;
+import dev.pando.jdbc.PandoDataSource;
 import dev.pando.jdbc.internal.member.DriverUrl;
 import dev.pando.jdbc.internal.member.UrlDatabase;
-import dev.pando.jdbc.PandoDataSource;
 import dev.pando.jdbc.internal.member.UrlPrefixes;
 import java.sql.Connection;
 import java.sql.SQLException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
 /** Starts the member through the JDBC driver, so that the data source shares it. Loaded only if the driver is used. */

@@ -210,7 +210,7 @@ final class IncomingConnection implements HandshakeSlots.Pending {
             reject(new Verdict.Refusal(
                     Verdict.Code.CERTIFICATE,
                     "This member requires TLS: configure certificates with --tls-dir, or --tls-cert, --tls-key and "
-                            + "--tls-ca, or tls() in Java."));
+                            + "--tls-ca, or tls() in Java, or tls-dir in a JDBC URL."));
         } else {
             magicBytes = ForeignProtocol.BYTES;
         }

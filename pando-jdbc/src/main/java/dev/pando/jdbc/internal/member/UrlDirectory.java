@@ -72,12 +72,13 @@ final class UrlDirectory {
         if (MEMORY.matcher(path).matches()) {
             return Optional.of("The URL would create a directory named " + path + ". " + MemoryName.USAGE);
         }
-        if (ADDRESSES.matcher(path).matches()) {
-            String addresses = path.split("/", 2)[0];
+        String withoutSlash = path.replaceFirst("^/", "");
+        if (ADDRESSES.matcher(withoutSlash).matches()) {
+            String addresses = withoutSlash.split("/", 2)[0];
             String option = addresses.contains(",") ? "?peers=" + addresses : "?listen=" + addresses + "&found=true";
             return Optional.of("The URL has an address without two slashes. Write " + PREFIX + "//" + addresses
                     + " to connect as a client, " + EXAMPLE + option + " to run a member in this process, or " + PREFIX
-                    + "./" + path + " for a directory of that name.");
+                    + "./" + withoutSlash + " for a directory of that name.");
         }
         if (OTHER_SCHEME.matcher(path).matches()) { // the text may hold a password, so the message omits it
             return Optional.of(NEEDS_DIRECTORY + ", as in " + EXAMPLE + ".");

@@ -10,6 +10,8 @@ import java.sql.SQLException;
 import java.sql.SQLNonTransientException;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.sqlite.core.Codes;
 
@@ -23,6 +25,12 @@ final class SessionAccess {
 
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
     private static final int MAX_NAME_CHARS = 100;
+
+    /** A write's keywords and its table, index or view. It cannot match a value. */
+    private static final Pattern TARGET = Pattern.compile(
+            "(?i)(INSERT|REPLACE|UPDATE|DELETE|CREATE|DROP|ALTER)(\\s++(OR|ROLLBACK|ABORT|REPLACE|FAIL|IGNORE|INTO|FROM"
+                    + "|TEMP|TEMPORARY|VIRTUAL|UNIQUE|TABLE|INDEX|VIEW|TRIGGER|IF|NOT|EXISTS)\\b){0,6}+"
+                    + "\\s++(?<name>\"[^\"]*+\"|[\\p{L}\\p{N}_.]++)");
 
     private final AccessControl access;
     private final Caller caller;
@@ -57,7 +65,7 @@ final class SessionAccess {
     }
 
     /**
-     * Decides on a write. The audit log receives its first keyword, because the rest may hold private values.
+     * Decides on a write. The audit log receives its first keyword and its table, because the rest may hold private values.
      *
      * @param shellUser see {@link dev.pando.jdbc.internal.member.RemoteDatabase}
      */
@@ -65,7 +73,8 @@ final class SessionAccess {
         if (!access.isEnabled() && shellUser == null) {
             return;
         }
-        String action = "run SQL " + keywordOf(sql) + (shellUser == null ? "" : " as user " + shortened(shellUser));
+        String action = "run SQL " + keywordOf(sql) + targetOf(sql)
+                + (shellUser == null ? "" : " as user " + shortened(shellUser));
         boolean isAllowed = mayWrite() && access.allows(caller.principal(), WRITE);
         if (isAllowed && shellUser != null) {
             access.audit().allowed(caller, action, WRITE);
@@ -84,6 +93,11 @@ final class SessionAccess {
     private static String keywordOf(String sql) {
         int length = (int) sql.chars().takeWhile(Character::isLetter).count();
         return shortened(sql.substring(0, length)).toUpperCase(Locale.ROOT);
+    }
+
+    private static String targetOf(String sql) {
+        Matcher start = TARGET.matcher(sql);
+        return start.lookingAt() ? " on " + shortened(start.group("name")) : "";
     }
 
     private static String shortened(String name) {

@@ -40,6 +40,7 @@ final class ClientUrlTest {
             //a?tls-name=pando    | needs the option tls-dir
             //a?foreign_key=on    | foreign_key
             h1:1,h2:2             | Write jdbc:pando://h1:1,h2:2 to connect as a client
+            /h1:1                 | Write jdbc:pando://h1:1 to connect as a client
             """)
     void mistakeIsRejectedWithItsRemedy(String rest, String message) {
         assertThatThrownBy(() -> parse(rest))
