@@ -22,6 +22,7 @@ import dev.pando.sqlite.internal.jdbc.ParsedSql;
 import dev.pando.sqlite.internal.jdbc.Rows;
 import dev.pando.sqlite.internal.jdbc.StatementPool;
 import dev.pando.sqlite.internal.jdbc.TrackingConnection;
+import java.io.IOException;
 import java.lang.ref.Reference;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -182,8 +183,7 @@ public final class RemoteBackend extends StandInBackend {
             out.putRow(values);
             out.putLong(maxRows);
         };
-        RemoteRows rows =
-                call(Operation.QUERY, fields, in -> Objects.requireNonNull(RemoteRows.read(session, in, Risk.NONE)));
+        RemoteRows rows = call(Operation.QUERY, fields, this::readRows);
         latestRows = rows;
         return new Opened(Cursor.of(rows, pool), /* rows= */ null);
     }
@@ -206,9 +206,13 @@ public final class RemoteBackend extends StandInBackend {
 
     @Override
     public Rows describe(MetadataCall metadata) throws SQLException {
-        Response<RemoteRows> rows = in -> Objects.requireNonNull(RemoteRows.read(session, in, Risk.NONE));
-        return call(Operation.DESCRIBE, out -> MetadataCalls.put(metadata, out), rows)
+        return call(Operation.DESCRIBE, out -> MetadataCalls.put(metadata, out), this::readRows)
                 .asRows();
+    }
+
+    /** Reads the result of an operation that always has one. */
+    private RemoteRows readRows(ValueReader in) throws IOException {
+        return Objects.requireNonNull(RemoteRows.read(session, in, Risk.NONE));
     }
 
     @Override

@@ -53,8 +53,8 @@ public record RemoteDatabase(
                         + "./data.");
             }
         }
-        boolean hasName = tls != null && expectedName != null;
-        return new RemoteDatabase(addresses, hasName ? tls.expectedName(expectedName) : tls, /* shellUser= */ null);
+        TlsOptions named = tls != null && expectedName != null ? tls.expectedName(expectedName) : tls;
+        return new RemoteDatabase(addresses, named, /* shellUser= */ null);
     }
 
     private static List<String> addressesOf(String path) {
