@@ -169,8 +169,8 @@ final class ClientFailoverTest {
         String first = ports.address();
         String second = ports.address();
         String url = "jdbc:pando://" + first + "," + second;
-        try (Member unusedOther = startAlone("other", second)) {
-            try (Member unusedOwn = startAlone("own", first);
+        try (Member _ = startAlone("other", second)) {
+            try (Member _ = startAlone("own", first);
                     Connection db = DriverManager.getConnection(url)) {
                 rows(db, "CREATE TABLE t (v)");
             }
@@ -178,7 +178,7 @@ final class ClientFailoverTest {
             assertThatThrownBy(() -> DriverManager.getConnection(url))
                     .hasMessageContainingAll("[" + first + "] Can't connect", "[" + second + "]", "belongs to cluster");
 
-            try (Member unusedNew = startAlone("new", first);
+            try (Member _ = startAlone("new", first);
                     Connection db = DriverManager.getConnection(url)) {
                 assertThat(rows(db, "SELECT count(*) FROM sqlite_master")).isEqualTo("0");
             }
