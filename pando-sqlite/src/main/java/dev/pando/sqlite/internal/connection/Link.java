@@ -278,9 +278,9 @@ public final class Link implements AutoCloseable {
         try {
             int length = maxBytes == 0 ? DEFAULT_MAX_VALUE_BYTES : maxBytes;
             connection.getDatabase().limit(SQLiteLimits.SQLITE_LIMIT_LENGTH.getId(), length);
-        } catch (SQLException e) {
-            throw links.failure(e);
+            maxValueBytes = maxBytes;
+        } catch (SQLException closed) {
+            // Another thread has closed the connection, which the next statement reports.
         }
-        maxValueBytes = maxBytes;
     }
 }
