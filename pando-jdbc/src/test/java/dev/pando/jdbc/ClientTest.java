@@ -350,7 +350,8 @@ final class ClientTest {
             assertThat(rows(other, "INSERT INTO t VALUES (1, 0)", "SELECT id FROM t"))
                     .isEqualTo("1");
 
-            assertThat(large.next() && large.next()).isTrue();
+            assertThat(large.next()).isTrue();
+            assertThat(large.next()).isTrue();
             assertThat(large.getBytes(1)).hasSize(5_000_000);
         }
     }
