@@ -30,6 +30,8 @@ public class GuestsApplication {
 
     @GetMapping("/guests")
     List<String> names() {
-        return jdbc.sql("SELECT name FROM guests ORDER BY name").query(String.class).list();
+        return jdbc.sql("SELECT name FROM guests ORDER BY name")
+                .query(String.class)
+                .list();
     }
 }

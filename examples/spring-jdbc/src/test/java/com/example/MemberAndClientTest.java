@@ -37,8 +37,8 @@ class MemberAndClientTest {
     @Test
     void aGuestWhoSignsAtAClientIsListedAtTheMember() {
         try (ConfigurableApplicationContext member = run("jdbc:pando:" + dir + "?found=true&listen=127.0.0.1:0");
-                ConfigurableApplicationContext client =
-                        run("jdbc:pando://" + member.getBean(Member.class).self().address())) {
+                ConfigurableApplicationContext client = run(
+                        "jdbc:pando://" + member.getBean(Member.class).self().address())) {
             http(client).put().uri("/guests/ann").retrieve().toBodilessEntity();
 
             assertEquals("[\"ann\"]", get(member, "/guests"));
