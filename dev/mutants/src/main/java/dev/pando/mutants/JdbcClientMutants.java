@@ -1,6 +1,7 @@
 package dev.pando.mutants;
 
 import static dev.pando.mutants.SourceModule.JDBC;
+import static dev.pando.mutants.SourceModule.SQLITE;
 
 import java.util.List;
 
@@ -36,10 +37,7 @@ final class JdbcClientMutants {
             Mutant.of(
                     "client-shows-outdated-columns",
                     "A statement describes the columns of an earlier schema.",
-                    JDBC.edit(
-                            "internal/client/RemoteBackend",
-                            "return super.compile(statements, sql);",
-                            "Compiled old = statements.takeRemembered(sql);\n        return old != null ? old : super.compile(statements, sql);")),
+                    SQLITE.edit("internal/jdbc/StatementPool", "statement.isRemembered = true;", "")),
             Mutant.of(
                     "client-work-does-not-keep-the-lock",
                     "A transaction loses the lock while it makes calls.",
