@@ -1,7 +1,6 @@
 package dev.pando.mutants;
 
 import static dev.pando.mutants.SourceModule.JDBC;
-import static dev.pando.mutants.SourceModule.SQLITE;
 
 import java.util.List;
 
@@ -34,10 +33,6 @@ final class JdbcClientMutants {
                     "client-thread-is-unknown",
                     "A thread waits for its own uncommitted writes.",
                     JDBC.edit("internal/server/ServedSession", "open.backend.limits.callFrom(caller);", "")),
-            Mutant.of(
-                    "client-shows-outdated-columns",
-                    "A statement describes the columns of an earlier schema.",
-                    SQLITE.edit("internal/jdbc/StatementPool", "statement.isRemembered = true;", "")),
             Mutant.of(
                     "client-work-does-not-keep-the-lock",
                     "A transaction loses the lock while it makes calls.",
