@@ -1,5 +1,6 @@
 package dev.pando.jdbc.internal.client;
 
+import dev.pando.jdbc.internal.connection.BriefSpin;
 import dev.pando.jdbc.internal.connection.CallLimits;
 import dev.pando.jdbc.internal.connection.ConnectionOptions;
 import dev.pando.jdbc.internal.connection.Errors;
@@ -49,6 +50,7 @@ final class ClientSession implements SessionChannel.Waits {
     private final SessionChannel channel;
     private final ValueReader in;
     private final ValueWriter out;
+    private final BriefSpin spin;
 
     private Phase phase = Phase.CONNECTING;
     private DateSettings dates = DateSettings.DEFAULT;
@@ -115,6 +117,7 @@ final class ClientSession implements SessionChannel.Waits {
         this.limits = new CallLimits(links.environment, busyTimeout);
         this.links = links;
         this.link = link;
+        this.spin = new BriefSpin(links.environment);
         this.channel = link.begin(this);
         this.in = new ValueReader(channel);
         this.out = new ValueWriter(channel);
@@ -312,8 +315,10 @@ final class ClientSession implements SessionChannel.Waits {
     @Override
     public void await(BooleanSupplier condition) throws IOException {
         long startNanos = links.environment.nowNanos();
+        spin.begin(condition);
         try {
             limits.await(stop -> condition.getAsBoolean() ? 0 : continueWait(stop, startNanos));
+            spin.end();
         } catch (SQLException e) {
             throw new GivenUp(e);
         }

@@ -1,5 +1,7 @@
 package dev.pando.jdbc.internal.connection;
 
+import java.util.function.BooleanSupplier;
+
 /** The clocks, random numbers and threads of the connections of one member or client. The simulator replaces them. Thread-safe. */
 public interface DriverEnvironment {
     /** Returns the time of a monotonic clock that starts near 0. */
@@ -15,6 +17,9 @@ public interface DriverEnvironment {
     void park(long nanos);
 
     void unpark(Thread thread);
+
+    /** May poll a condition for up to some time, so that the calling thread need not park. */
+    default void spinUntil(BooleanSupplier condition, long maxNanos) {}
 
     /** Runs a task on a new thread, which does not keep the JVM alive. */
     void start(String name, Runnable task);

@@ -6,13 +6,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /** The JVM's clocks and threads. The timer's thread ends once it has no task, so nothing needs closing. Thread-safe. */
 public final class RealEnvironment implements DriverEnvironment {
     private static final long TIMER_IDLE_SECONDS = 1;
     private static final long STOPPED_TIMER_IDLE_MS = 10;
+
+    /** One thread of the process spins at a time, however many sessions wait. */
+    private static final Semaphore SPINNERS = new Semaphore(1);
 
     private final long startNanos = System.nanoTime();
     private final SecureRandom random = new SecureRandom();
@@ -66,6 +71,24 @@ public final class RealEnvironment implements DriverEnvironment {
     @Override
     public void unpark(Thread thread) {
         LockSupport.unpark(thread);
+    }
+
+    /** It yields, because the thread that it waits for may need this core. */
+    @Override
+    @SuppressWarnings("ThreadPriorityCheck")
+    public void spinUntil(BooleanSupplier condition, long maxNanos) {
+        boolean maySpin = SPINNERS.tryAcquire();
+        if (!maySpin) {
+            return;
+        }
+        try {
+            long endNanos = nowNanos() + maxNanos;
+            while (!condition.getAsBoolean() && nowNanos() < endNanos) {
+                Thread.yield();
+            }
+        } finally {
+            SPINNERS.release();
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.pando.jdbc.internal.server;
 
+import dev.pando.jdbc.internal.connection.BriefSpin;
 import dev.pando.jdbc.internal.connection.ConnectionOptions;
 import dev.pando.jdbc.internal.connection.DriverBackend;
 import dev.pando.jdbc.internal.connection.Errors;
@@ -46,6 +47,7 @@ final class ServedSession implements SessionChannel.Waits {
     private final SessionChannel channel;
     private final ValueReader in;
     private final ValueWriter out;
+    private final BriefSpin spin;
 
     /** Null until the session's thread runs. */
     private volatile @Nullable Thread thread;
@@ -77,6 +79,7 @@ final class ServedSession implements SessionChannel.Waits {
         this.database = database;
         this.access = access;
         this.memory = memory;
+        this.spin = new BriefSpin(database.environment);
         this.channel = new SessionChannel(id, SessionChannel.senderOn(link), this);
         this.in = new ValueReader(channel, memory::mayAllocate);
         this.out = new ValueWriter(channel);
@@ -223,14 +226,21 @@ final class ServedSession implements SessionChannel.Waits {
 
     @Override
     public void await(BooleanSupplier condition) throws IOException {
+        touchIfActive();
+        spin.begin(condition);
         while (!condition.getAsBoolean()) {
             requireNotStopped();
-            ServedConnection open = connection;
-            if ((isTouched || isServing) && open != null) {
-                isTouched = false;
-                open.touch();
-            }
+            touchIfActive();
             database.environment.park(IDLE_PARK_NANOS);
+        }
+        spin.end();
+    }
+
+    private void touchIfActive() {
+        ServedConnection open = connection;
+        if ((isTouched || isServing) && open != null) {
+            isTouched = false;
+            open.touch();
         }
     }
 
