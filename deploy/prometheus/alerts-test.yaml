@@ -243,6 +243,36 @@ tests:
         alertname: StateMachinesDiverged
         exp_alerts: []
 
+  - name: an archive alerts once for its cluster when it lags, and for each member that cannot use it
+    interval: 1m
+    input_series:
+      - series: 'pando_archive_lag_seconds{cluster="a", member="m1"}'
+        values: 0+60x7 0
+      - series: 'pando_archive_lag_seconds{cluster="a", member="m2"}'
+        values: 0+59x7 0
+      - series: 'pando_archive_lag_seconds{cluster="b", member="m3"}'
+        values: 300x8
+      - series: 'pando_failing{member="m1", kind="archive"}'
+        values: 0 1x6 0
+      - series: 'pando_failing{member="m3", kind="archive"}'
+        values: 0x5 1 1 0
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: ArchiveLagging
+        exp_alerts:
+          - exp_labels: {cluster: a, severity: critical}
+            exp_annotations:
+              summary: The archive of cluster a lacks the writes of the last 7m 0s. `pando status` shows the cause.
+      - eval_time: 8m
+        alertname: ArchiveLagging
+        exp_alerts: []
+      - eval_time: 7m
+        alertname: ArchiveFailing
+        exp_alerts:
+          - exp_labels: {member: m1, kind: archive, severity: warning}
+            exp_annotations:
+              summary: Member m1 cannot use the archive. `pando status` shows the cause.
+
   - name: failures alert until they end, but a snapshot that succeeds at its retry does not
     interval: 1m
     input_series:

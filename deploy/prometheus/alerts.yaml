@@ -90,6 +90,20 @@ groups:
         annotations:
           summary: "Snapshots fail on member {{ $labels.member }}, so its log keeps growing. `pando status` shows the cause."
 
+      # Every member reports the lag, so the rule names none of them. The longest interval is 5 minutes.
+      - alert: ArchiveLagging
+        expr: max by (cluster) (pando_archive_lag_seconds) > 360
+        labels: {severity: critical}
+        annotations:
+          summary: "The archive of cluster {{ $labels.cluster }} lacks the writes of the last {{ $value | humanizeDuration }}. `pando status` shows the cause."
+
+      - alert: ArchiveFailing
+        expr: pando_failing{kind="archive"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Member {{ $labels.member }} cannot use the archive. `pando status` shows the cause."
+
       - alert: ProjectionStopped
         expr: pando_failing{kind="projection"} == 1
         labels: {severity: critical}

@@ -17,6 +17,9 @@ module dev.pando {
             dev.pando.http,
             dev.pando.jdbc,
             dev.pando.testkit;
+    exports dev.pando.archive to
+            dev.pando.jdbc,
+            dev.pando.testkit;
     exports dev.pando.backup to
             dev.pando.jdbc,
             dev.pando.testkit;
@@ -79,6 +82,8 @@ module dev.pando {
             dev.pando.testkit;
     exports dev.pando.host.mux to
             dev.pando.testkit;
+    exports dev.pando.runtime.statemachine.instance to
+            dev.pando.jdbc;
     exports dev.pando.runtime.statemachine.offline to
             dev.pando.jdbc;
     exports dev.pando.runtime.bootstrap to
@@ -92,6 +97,10 @@ module dev.pando {
             dev.pando.testkit;
     exports dev.pando.runtime.repair to
             dev.pando.testkit;
+    exports dev.pando.runtime.archive to
+            dev.pando.testkit;
     exports dev.pando.runtime.local to
             dev.pando.testkit;
+
+    uses dev.pando.ArchiveStore.Provider;
 }

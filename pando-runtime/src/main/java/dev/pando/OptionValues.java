@@ -79,6 +79,13 @@ final class OptionValues implements Cloneable {
 
     long scrubBytesPerSecond = 1 << 20;
 
+    @Nullable String archive;
+
+    Duration archiveInterval = Duration.ofSeconds(10);
+    Duration archiveRetention = Duration.ofDays(7);
+
+    @Nullable String restoreTo;
+
     /** Returns a shallow copy. A setter therefore replaces a list instead of changing it. */
     OptionValues copy() {
         try {

@@ -1,5 +1,7 @@
 package dev.pando;
 
+import dev.pando.archive.ArchiveStores;
+import dev.pando.archive.RestoreTarget;
 import static dev.pando.OptionValues.require;
 import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
 
@@ -693,6 +695,58 @@ public final class RaftOptions {
         return with(b -> b.retainAge = age);
     }
 
+    /**
+     * Backs the cluster up continuously, so that any entry or time can be {@linkplain #restoreTo restored}. Give every
+     * member the same location; the leader uploads. No write waits for the archive, and {@link Vitals#archive} shows its
+     * lag. A member without data refuses to bootstrap an empty cluster beside an archive that holds one. A witness
+     * ignores this option, and a host rejects it. Default: no archive.
+     *
+     * @param location a directory that all members share, or {@code s3://bucket/prefix} with {@code dev.pando:pando-s3}
+     * @see Archive
+     */
+    public RaftOptions archive(String location) {
+        String stripped = Objects.requireNonNull(location, "location").strip();
+        ArchiveStores.check(stripped);
+        return with(b -> b.archive = stripped);
+    }
+
+    /**
+     * Sets the time between uploads to the {@link #archive}: 100 ms to 5 min, default 10 s. The loss of all disks loses
+     * at most the writes of that time. An idle cluster uploads nothing.
+     */
+    public RaftOptions archiveInterval(Duration interval) {
+        long ms = TimeUnit.MILLISECONDS.convert(Objects.requireNonNull(interval, "interval"));
+        require(ms >= 100 && ms <= 300_000, "The archive's interval must be 100 ms to 5 min, but was " + ms + " ms.");
+        return with(b -> b.archiveInterval = interval);
+    }
+
+    /**
+     * Sets for how long the points in the {@link #archive} can at least be restored: 1 s or more, default 7 days. Age is
+     * replicated time, which ignores the system clock and stops while the cluster is down.
+     */
+    public RaftOptions archiveRetention(Duration retention) {
+        require(
+                Objects.requireNonNull(retention, "retention").compareTo(Duration.ofSeconds(1)) >= 0,
+                "The archive's retention must be at least 1 s, but was " + retention + ".");
+        return with(b -> b.archiveRetention = retention);
+    }
+
+    /**
+     * Makes {@link #start} and {@link #run} bootstrap the cluster from the {@link #archive} if no member has data, as
+     * {@link #restore} does from a backup. Give it to every peer.
+     *
+     * <p>The option may stay set. With an index or a time, a member refuses to resume or join a cluster that did not
+     * start from that point, and to restore the point a second time.
+     *
+     * @param point {@code latest}, an index, or a time with a zone such as {@code 2027-01-08T14:03:07Z}. The first
+     *     digits of a cluster's id and {@code @} may precede it, to choose among the archive's clusters
+     */
+    public RaftOptions restoreTo(String point) {
+        String text = RestoreTarget.parse(Objects.requireNonNull(point, "point"), /* local= */ null)
+                .text();
+        return with(b -> b.restoreTo = text);
+    }
+
     /** Sets the factory for the member's threads. Default: daemon threads named {@code pando-PORT-...}. */
     public RaftOptions threadFactory(ThreadFactory factory) {
         Objects.requireNonNull(factory, "factory");
@@ -883,6 +937,24 @@ public final class RaftOptions {
     /** Returns the scrub rate, or 0 if scrubbing is disabled. */
     public long scrubBytesPerSecond() {
         return current.scrubBytesPerSecond;
+    }
+
+    /** Returns the archive's location, or null if there is none. */
+    public @Nullable String archive() {
+        return current.archive;
+    }
+
+    public Duration archiveInterval() {
+        return current.archiveInterval;
+    }
+
+    public Duration archiveRetention() {
+        return current.archiveRetention;
+    }
+
+    /** Returns the point to restore from the archive, or null if there is none. */
+    public @Nullable String restoreTo() {
+        return current.restoreTo;
     }
 
     public CompactionPolicy compaction() {

@@ -140,7 +140,9 @@ public record Status(
              * The leader has failed to deliver a message from a service's outbox, or a delivery takes over 30 s. Ends
              * once all failed ones are delivered or dropped.
              */
-            OUTBOX;
+            OUTBOX,
+            /** The member cannot read or update the {@linkplain RaftOptions#archive archive}. Ends when it can. */
+            ARCHIVE;
 
             /** Returns the name that the CLI, the HTTP API and the metrics use, such as {@code snapshot}. */
             public String label() {

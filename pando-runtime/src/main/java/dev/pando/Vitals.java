@@ -15,6 +15,7 @@ package dev.pando;
  *     differed} between members, and whose {@linkplain Status#alarms alarm} no operator has settled
  * @param partlyComparedMachines the number of state machines whose results cannot be compared in full with another
  *     member's, as during an upgrade that adds a JSON field. A divergence may go undetected meanwhile
+ * @param archive how far the log is archived
  * @apiNote Application API.
  */
 public record Vitals(
@@ -26,7 +27,8 @@ public record Vitals(
         Network network,
         Waiting waiting,
         long divergedMachines,
-        long partlyComparedMachines) {
+        long partlyComparedMachines,
+        Archive archive) {
 
     /**
      * Metrics of a member's log and snapshots.
@@ -94,6 +96,14 @@ public record Vitals(
      * @param unapplied the number of committed entries not yet delivered to sessions and listeners
      */
     public record Waiting(long appends, long uncommitted, long unapplied) {}
+
+    /**
+     * The progress of the {@linkplain RaftOptions#archive archive}. Both values are -1 on a member that has none.
+     *
+     * @param lastIndex the last index that can be restored; 0 until the member has found out
+     * @param lagMs the age of the oldest committed entry that is not archived; 0 if there is none
+     */
+    public record Archive(long lastIndex, long lagMs) {}
 
     /**
      * A latency distribution. The percentiles cover the last 30 to 60 seconds, overestimate by at most 7%, and are 0 if

@@ -1,5 +1,6 @@
 package dev.pando.cli;
 
+import dev.pando.cli.archive.ArchiveCommand;
 import dev.pando.cli.access.AccessCommand;
 import dev.pando.cli.certs.CertsCommand;
 import dev.pando.cli.groups.GroupsCommand;
@@ -70,7 +71,7 @@ final class Commands {
     private static final List<String> NAMES = List.of("""
         run start resume join host append tail get put delete list watch quota lock locks unlock elect queue
         counter call rows sql agenda status members leave remove transfer reconfigure skip postpone-deadline
-        retire replace-state dismiss-alarm groups replace recover give-up-old backup export-sqlite
+        retire replace-state dismiss-alarm groups replace recover give-up-old backup archive export-sqlite
         compact verify dump export repair certs access shell completion version help
         """.split("\\s"));
 
@@ -171,6 +172,7 @@ final class Commands {
             case "replace" -> new MemberCommand.Replace(environment);
             case "recover" -> new RecoverCommand(environment);
             case "backup" -> new BackupCommand(environment);
+            case "archive" -> new ArchiveCommand();
             case "agenda" -> new AgendaCommand(environment);
             case "export-sqlite" -> new ExportSqliteCommand(environment);
             case "compact" -> new CompactCommand(environment);

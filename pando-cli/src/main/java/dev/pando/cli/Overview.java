@@ -55,6 +55,7 @@ final class Overview {
           compact      Compact the log to free disk space
           quota        Show or change the size limit of a map, lock table or queue
           backup       Back up the cluster to a file
+          archive      Find a past point in the archive, and export it
           export-sqlite  Write the JDBC driver's database to a SQLite file
           skip         Skip the command that halted a state machine
           postpone-deadline  Postpone the deadline that halted a state machine
@@ -65,7 +66,7 @@ final class Overview {
           certs        Create a certificate authority and TLS certificates
           access       Test an access file, or create a token for it
         Work on a stopped member's data:
-          verify       Check a data directory or a backup
+          verify       Check a data directory, a backup or an archive
           dump         Print the entries in the log
           export       Write the data to a backup file
           repair       Run crash recovery

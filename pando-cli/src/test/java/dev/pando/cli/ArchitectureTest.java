@@ -39,7 +39,8 @@ final class ArchitectureTest {
         "service,     service options output support",
         "sql,         sql service options output support",
         "groups,      groups options output support",
-        "offline,     offline options output support",
+        "archive,     archive options output support",
+        "offline,     offline archive options output support",
         "access,      access certs options output support",
         "certs,       certs options output support"
     })

@@ -232,7 +232,8 @@ public final class FakeCluster implements PandoFacade {
                 new Vitals.Network(2, 12_000_000, -1),
                 new Vitals.Waiting(0, 0, 0),
                 0,
-                /* partlyComparedMachines= */ -1);
+                /* partlyComparedMachines= */ -1,
+new Vitals.Archive(-1, -1));
     }
 
     private static String role(MemberId member, MemberId leader) {

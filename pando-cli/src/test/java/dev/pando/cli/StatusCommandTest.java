@@ -39,7 +39,7 @@ final class StatusCommandTest {
                         "elections":{"begun":1,"leaders":1},
                         "network":{"connections":2,"sentBytes":12000000,"receivedBytes":null},
                         "waiting":{"appends":0,"uncommitted":0,"unapplied":0},"divergedMachines":0,
-                        "partlyComparedMachines":null},
+                        "partlyComparedMachines":null,"archive":{"lastIndex":null,"lagMs":null}},
                         "events":[{"number":1,"atMs":4000,"kind":"LEADER","term":1,
                         "about":"1a2b3c4d000000000000000000000001","detail":"Leads in term 1."}]}
                         """.replace("\n", "") + "\n");

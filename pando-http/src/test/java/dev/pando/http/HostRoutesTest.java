@@ -325,7 +325,8 @@ class HostRoutesTest {
                 vitals.network(),
                 vitals.waiting(),
                 vitals.divergedMachines(),
-                vitals.partlyComparedMachines());
+                vitals.partlyComparedMachines(),
+vitals.archive());
         return new Status(
                 status.cluster(),
                 status.self(),

@@ -1,5 +1,10 @@
 package dev.pando.jdbc;
 
+import dev.pando.RaftException;
+import java.io.IOException;
+import dev.pando.jdbc.internal.member.ArchiveExport;
+import dev.pando.archive.ProgressLog;
+import dev.pando.Archive;
 import dev.pando.Member;
 import dev.pando.RaftOptions;
 import dev.pando.jdbc.internal.member.DriverUrl;
@@ -189,6 +194,27 @@ public final class PandoDriver implements Driver {
             member.export(parsed, file);
             return file;
         });
+    }
+
+    /**
+     * Writes the database as it was at a point of an {@linkplain RaftOptions#archive archive} to a plain SQLite file.
+     * The call needs no member, and uses the functions and collations that this process has declared.
+     *
+     * @param point as for {@link Archive#find}
+     * @param file a new file, which appears only once it is complete. The temporary files beside it take up to four
+     *     times its size
+     * @return the point that was found
+     * @throws SQLException if the point cannot be found or rebuilt, or if the file exists or cannot be written
+     */
+    public static Archive.Point exportArchived(String archive, String point, Path file) throws SQLException {
+        Objects.requireNonNull(archive, "archive");
+        Objects.requireNonNull(point, "point");
+        Objects.requireNonNull(file, "file");
+        try {
+            return ArchiveExport.write(archive.strip(), point, file, new ProgressLog());
+        } catch (IOException | IllegalArgumentException | RaftException e) {
+            throw new SQLException("Could not export to " + file + ". " + e.getMessage(), e);
+        }
     }
 
     /**

@@ -155,6 +155,11 @@ public final class PandoMetrics implements MeterBinder {
                     "pando.machines.partly.compared",
                     "State machines whose results are compared only in part with another member's.",
                     Vitals::partlyComparedMachines);
+            meters.timeGauge(
+                    "pando.archive.lag",
+                    TimeUnit.MILLISECONDS,
+                    "Age of the oldest committed entry that is not archived; 0 if there is none, or no archive.",
+                    m -> Math.max(0, m.status().vitals().archive().lagMs()));
             for (Status.Failure.Kind kind : Status.Failure.Kind.values()) {
                 failing(kind);
             }

@@ -95,7 +95,8 @@ final class PandoMetricsTest {
                             "deadline=0.0",
                             "handler=0.0",
                             "mismatch=0.0",
-                            "outbox=0.0");
+                            "outbox=0.0",
+"archive=0.0");
         }
     }
 

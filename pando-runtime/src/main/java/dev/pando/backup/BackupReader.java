@@ -57,6 +57,11 @@ public final class BackupReader implements ContentReader {
         /** Returns the backup's name, for error messages. */
         String name();
 
+        /** Returns the index that a restored cluster's id records, to tell the backups of one source apart. */
+        default long originIndex(Summary summary) {
+            return summary.trailerIndex();
+        }
+
         static Source of(Path file) {
             return new Source() {
                 @Override
@@ -238,21 +243,17 @@ public final class BackupReader implements ContentReader {
     /** Like {@link #check(Source)}, and shows each entry to an observer. */
     public static Summary check(Source source, Consumer<LogEntry> observer) throws IOException {
         try (BackupReader reader = open(source)) {
-            LogEntry entry = reader.next();
-            while (entry != null) {
-                observer.accept(entry);
-                entry = reader.next();
-            }
-            return new Summary(
-                    reader.cluster,
-                    reader.snapshot.index(),
-                    reader.lastIndex,
-                    reader.lastTerm,
-                    reader.lastTimeMs,
-                    reader.level,
-                    reader.machines,
-                    reader.isPolicyEnforced);
+            return reader.readToEnd(observer);
         }
+    }
+
+    /** Reads and verifies the rest of the backup, and shows each remaining entry to an observer. */
+    public Summary readToEnd(Consumer<LogEntry> observer) throws IOException {
+        for (LogEntry entry = next(); entry != null; entry = next()) {
+            observer.accept(entry);
+        }
+        return new Summary(
+                cluster, snapshot.index(), lastIndex, lastTerm, lastTimeMs, level, machines, isPolicyEnforced);
     }
 
     /**

@@ -156,6 +156,14 @@ public final class PeerReport {
             grant -> Map.entry(grant.member().toString(), grant.dueIndex()),
             (key, dueIndex) -> new SnapshotGrant(MemberId.parse(key[0]), dueIndex)));
 
+    // The archive
+
+    /** The last index that the sender knows to be archived, or 0. Absent: the sender does not archive. */
+    public static final ReportField<Long> ARCHIVED_INDEX = declare(explicitNumber("archived.index"));
+
+    /** That entry's replicated time. Absent: 0. */
+    public static final ReportField<Long> ARCHIVED_TIME_MS = declare(number("archived.timeMs", 0));
+
     // Initial files
 
     /** The most origins that one report holds. */

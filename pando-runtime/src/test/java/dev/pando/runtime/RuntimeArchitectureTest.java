@@ -57,6 +57,7 @@ final class RuntimeArchitectureTest {
         usesBaseAnd("catalog", "peer");
         usesBaseAnd("append", "peer", "session", "catalog");
         usesBaseAnd("snapshot", "log", "session");
+        usesBaseAnd("archive", "snapshot");
         usesBaseAnd("divergence", "peer");
         usesBaseAnd("statemachine", "log", "session", "catalog", "append", "snapshot", "divergence");
         usesBaseAnd("read", "statemachine");

@@ -1,5 +1,6 @@
 package dev.pando.cli.offline;
 
+import dev.pando.cli.archive.ArchiveVerification;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.cli.options.OfflineOptions;
@@ -42,11 +43,14 @@ import picocli.CommandLine.Mixin;
                     + " file, problem (or null) and, if it is intact, cluster, snapshotIndex, lastIndex, lastTerm and"
                     + " bytes.",
             "Given the directory that `pando groups backup` wrote, checks each backup, and that no shard is missing."
-                    + " With --json: one object with ok, problem (the first, or null) and backups, each as for a file."
+                    + " With --json: one object with ok, problem (the first, or null) and backups, each as for a file.",
+            "Given the location of an archive, reads every object, and rebuilds the JDBC driver's latest database in the"
+                    + " temporary directory. With --json: one object with ok, problem (the first, or null), problems,"
+                    + " spans and database."
         },
         exitCodeList = {
             " 0:no corruption; crash leftovers that the next start cleans up do not count",
-            " 1:data is corrupt, the member would not start, or the backup is corrupt or truncated",
+            " 1:data is corrupt, the member would not start, or the backup or archive is corrupt or incomplete",
             " 2:invalid options or arguments, or the data is in use, unreadable or in an unknown format"
         })
 public final class VerifyCommand implements Callable<Integer> {
@@ -60,22 +64,26 @@ public final class VerifyCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
-        if (Files.notExists(offline.directory)) {
-            throw new CommandException(
-                    ExitCode.USAGE,
-                    offline.directory + " does not exist. Specify a member's data directory or a backup file.");
-        }
-        if (Files.isRegularFile(offline.directory)) {
-            return BackupVerification.run(offline.directory, offline.json, environment.out())
+    public Integer call() throws IOException {
+        if (ArchiveVerification.isArchive(offline.location())) {
+            return ArchiveVerification.run(offline.location(), offline.json, environment)
                     .code();
         }
-        if (OfflineHost.isHost(offline.directory) && !offline.hasGroup()) {
+        if (Files.notExists(offline.directory())) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    offline.directory() + " does not exist. Specify a member's data directory, a backup file or an archive.");
+        }
+        if (Files.isRegularFile(offline.directory())) {
+            return BackupVerification.run(offline.directory(), offline.json, environment.out())
+                    .code();
+        }
+        if (OfflineHost.isHost(offline.directory()) && !offline.hasGroup()) {
             return verifyHost().code();
         }
         List<String> backedUp = offline.hasGroup() ? List.of() : backedUpGroups();
         if (!backedUp.isEmpty()) {
-            return BackupVerification.runAll(offline.directory, backedUp, offline.json, environment.out())
+            return BackupVerification.runAll(offline.directory(), backedUp, offline.json, environment.out())
                     .code();
         }
         try (OfflineDirectory directory = offline.open()) {
@@ -94,7 +102,7 @@ public final class VerifyCommand implements Callable<Integer> {
 
     private List<String> backedUpGroups() {
         try {
-            return BackupVerification.groupsIn(offline.directory);
+            return BackupVerification.groupsIn(offline.directory());
         } catch (IOException e) {
             throw offline.unreadable(e);
         }
@@ -103,7 +111,7 @@ public final class VerifyCommand implements Callable<Integer> {
     private ExitCode verifyHost() {
         try {
             return HostVerificationReport.print(
-                    OfflineHost.verify(offline.directory), offline.directory, offline.json, environment.out());
+                    OfflineHost.verify(offline.directory()), offline.directory(), offline.json, environment.out());
         } catch (IOException e) {
             throw offline.unreadable(e);
         }

@@ -60,6 +60,9 @@ public final class MemberOptions extends CheckedOptions {
     @Mixin
     private MaintenanceOptions maintenance = new MaintenanceOptions();
 
+    @Mixin
+    private ArchiveOptions archive = new ArchiveOptions();
+
     @Option(names = "--json", description = "Print the startup and shutdown lines as JSON objects.")
     private boolean json;
 
@@ -161,6 +164,6 @@ public final class MemberOptions extends CheckedOptions {
     private RaftOptions withStore(RaftOptions given) {
         served.clear();
         RaftOptions options = content.applyTo(acceptMixedLog ? given.acceptMixedLog() : given, this::serveMap);
-        return maintenance.applyTo(options);
+        return archive.applyTo(maintenance.applyTo(options));
     }
 }

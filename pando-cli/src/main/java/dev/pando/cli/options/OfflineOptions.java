@@ -1,5 +1,6 @@
 package dev.pando.cli.options;
 
+import picocli.CommandLine.ITypeConverter;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CommandException;
@@ -21,8 +22,8 @@ import picocli.CommandLine.Parameters;
 
 /** Options and helpers of the commands that work on a stopped member's data directory. */
 public final class OfflineOptions {
-    @Parameters(paramLabel = "DIR", description = "The data directory of a stopped member or host.")
-    public Path directory = Path.of("");
+    @Parameters(paramLabel = "DIR", converter = PathOrUrl.class, description = "The data directory of a stopped member or host.")
+    private String location = "";
 
     @Option(names = "--json", description = "Print JSON.")
     public boolean json;
@@ -37,6 +38,23 @@ public final class OfflineOptions {
                     "With --group: use the replica whose cluster id starts with this, even if it is in the trash.")
     private @Nullable String cluster;
 
+    /** Checks a path, and passes on a URL, which {@code pando verify} takes for an archive. */
+    static final class PathOrUrl implements ITypeConverter<String> {
+        @Override
+        public String convert(String text) {
+            return text.contains("://") ? text : new PathConverter().convert(text).toString();
+        }
+    }
+
+    /** Returns the argument, which may be a URL. */
+    public String location() {
+        return location;
+    }
+
+    public Path directory() {
+        return PathConverter.parse(location);
+    }
+
     /** Returns whether the options ask for one replica of a host. */
     public boolean hasGroup() {
         return replica.group() != null || cluster != null;
@@ -47,7 +65,7 @@ public final class OfflineOptions {
         if (cluster != null && replica.group() == null) {
             throw new CommandException(ExitCode.USAGE, "--cluster selects a host's replica; also give --group NAME");
         }
-        return replica.resolve(directory, this::candidates);
+        return replica.resolve(directory(), this::candidates);
     }
 
     /** Prefers the host's current replica to those in its trash. */
@@ -86,13 +104,13 @@ public final class OfflineOptions {
         if (error instanceof DataDirectoryInUseException) {
             return new CommandException(
                     ExitCode.USAGE,
-                    "A running " + (OfflineHost.isHost(directory) ? "host" : "member") + " is using " + directory
+                    "A running " + (OfflineHost.isHost(directory()) ? "host" : "member") + " is using " + directory()
                             + ": stop it first, or use a copy of the directory.",
                     error);
         }
         String message = error instanceof StorageException
                 ? Failures.messageOf(error)
-                : directory + " cannot be read: " + ErrorReport.of(error).message();
+                : directory() + " cannot be read: " + ErrorReport.of(error).message();
         return new CommandException(ExitCode.USAGE, message, error);
     }
 

@@ -32,6 +32,9 @@ final class VitalsReport {
         lines.add("waiting     " + known(now.waiting().appends()) + " appends; "
                 + known(now.waiting().uncommitted()) + " uncommitted entries, "
                 + known(now.waiting().unapplied()) + " unapplied");
+        if (now.archive().lagMs() >= 0) {
+            lines.add("archive     " + archive(now.archive()));
+        }
         if (now.divergedMachines() > 0) {
             lines.add("diverged    " + now.divergedMachines() + " of the state machines; see this member's log");
         }
@@ -48,6 +51,11 @@ final class VitalsReport {
                 ? "no snapshot"
                 : "snapshot up to " + known(storage.snapshotIndex()) + ", " + bytes(storage.snapshotBytes());
         return bytes(storage.logBytes()) + " from entry " + known(storage.firstIndex()) + "; " + snapshot;
+    }
+
+    private static String archive(Vitals.Archive archive) {
+        String reach = archive.lastIndex() == 0 ? "no entry is known to be archived" : "up to entry " + known(archive.lastIndex());
+        return reach + (archive.lagMs() == 0 ? "; up to date" : "; lag " + duration(archive.lagMs()));
     }
 
     private static String appends(Vitals now, @Nullable Vitals before) {

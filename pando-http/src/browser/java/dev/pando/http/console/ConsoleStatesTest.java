@@ -1,5 +1,7 @@
 package dev.pando.http.console;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static dev.pando.http.console.FakeMember.member;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -197,6 +199,34 @@ final class ConsoleStatesTest {
 
         assertThat(verdict()).hasText("A snapshot has failed on :10001");
         assertThat(page.locator("#verdict .detail")).hasText("A <b>bug.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"archive, An archive", "outbox, An outbox", "handler, A handler", "novelty, A novelty"})
+    void failureOfAnyKindIsShown(String kind, String subject) {
+        FakeMember member = FakeMember.of(member(1, "leader", "ok"));
+        member.overrideStatus("""
+                {"failures": [{"kind": "%s", "member": "%s", "message": "The cause."}]}
+                """.formatted(kind, FakeMember.LEADER));
+
+        open(member);
+
+        assertThat(verdict()).hasText(subject + " has failed on :10001");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, The archive is up to date.", "42000, The archive is 42 s behind."})
+    void summaryShowsTheArchivesLag(long lagMs, String sentence) {
+        FakeMember member =
+                FakeMember.of(member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "ok"));
+        member.overrideStatus("""
+                {"vitals": {"storage": {"firstIndex": 1, "logBytes": 1}, "waiting": {}, "appends": {"commit": {}},
+                            "writes": {"sync": {}}, "archive": {"lastIndex": 5, "lagMs": %d}}}
+                """.formatted(lagMs));
+
+        open(member);
+
+        assertThat(page.locator("#verdict")).containsText(sentence);
     }
 
     @Test

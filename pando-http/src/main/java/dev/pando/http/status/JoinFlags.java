@@ -53,6 +53,13 @@ final class JoinFlags {
             add("--retain-size", size(options.retainBytes()));
         }
         add("--retain-age", time(options.retainAge()));
+        add("--archive", options.archive());
+        if (!options.archiveInterval().equals(defaults.archiveInterval())) {
+            add("--archive-interval", time(options.archiveInterval()));
+        }
+        if (!options.archiveRetention().equals(defaults.archiveRetention())) {
+            add("--archive-retention", time(options.archiveRetention()));
+        }
     }
 
     private void addTls(TlsOptions tls) {

@@ -39,7 +39,15 @@ export function troubles(status, own, called, events) {
 export function summary(status, called) {
   const voters = status.members.filter(votes).length;
   const leader = status.leader === null ? "There is no leader" : `${called.get(status.leader) ?? "A member"} is the leader`;
-  return `${leader} in term ${status.term}. ${bears(voters, status.spareVoters)}`;
+  return `${leader} in term ${status.term}. ${bears(voters, status.spareVoters)}${archived(status.vitals?.archive)}`;
+}
+
+/** Describes the archive's lag, after a space. Empty if the cluster has no archive. */
+function archived(archive) {
+  if ((archive?.lagMs ?? null) === null) {
+    return "";
+  }
+  return archive.lagMs === 0 ? " The archive is up to date." : ` The archive is ${span(archive.lagMs)} behind.`;
 }
 
 function leadingWitness(status, called) {
@@ -160,17 +168,20 @@ const FAILURE_TEXTS = {
   projection: ["bad", "Remove the cause, and restart the projection or the application."],
   migration: ["warning", "Deploy a corrected release, or correct the data and transfer the leadership."],
   deadline: ["warning", "Correct the deadline's handler or its data. The next successful retry ends this warning."],
+  archive: ["warning", "Check the archive's location and the member's credentials. The next successful attempt ends this warning."],
 };
+
+const OTHER_FAILURE = ["warning", "Remove the cause that the message names."];
 
 /** The member that serves the page knows its own failures, even if the leader runs an older version. */
 function failures(status, own, called) {
   const ofOthers = (status.failures ?? []).filter((failure) => failure.member !== own.self);
   const ofSelf = (own.failures ?? []).filter((failure) => failure.member === own.self);
   return [...ofSelf, ...ofOthers].map((failure) => {
-    const [level, remedy] = FAILURE_TEXTS[failure.kind];
+    const [level, remedy] = FAILURE_TEXTS[failure.kind] ?? OTHER_FAILURE;
     return {
       level,
-      title: `A ${failure.kind} has failed on ${called.get(failure.member)}`,
+      title: `${/^[aeiou]/.test(failure.kind) ? "An" : "A"} ${failure.kind} has failed on ${called.get(failure.member)}`,
       detail: printable(failure.message),
       remedy,
     };

@@ -1,5 +1,6 @@
 package dev.pando.host.runtime;
 
+import dev.pando.runtime.bootstrap.MemberArchive;
 import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
 
 import dev.pando.ClosedException;
@@ -75,6 +76,7 @@ public final class LocalHost implements Host, AccessControlled {
         Objects.requireNonNull(groups, "groups");
         Objects.requireNonNull(hostOptions, "hostOptions");
         WitnessChecks.checkHost(toNodeOptions(options));
+        MemberArchive.rejectOnHost(toNodeOptions(options));
         Interrupts.check("the host was started");
         RaftOptions placed = PeerLauncher.placeHost(options, listen);
         StartWatch watch = new StartWatch("host");

@@ -1,5 +1,6 @@
 package dev.pando.runtime.bootstrap;
 
+import dev.pando.archive.ArchiveStart;
 import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
 
 import dev.pando.InvalidDataException;
@@ -153,6 +154,12 @@ public final class MemberBootstrap {
      * @return completes with {@link Intent#RESUME} at once if the member has data; otherwise see {@link PeerDiscovery}
      */
     public CompletableFuture<Discovered> discover(String listen, @Nullable InitialFile file, @Nullable Path otherData) {
+        return discover(listen, file, ArchiveStart.NONE, otherData);
+    }
+
+    /** Like {@link #discover(String, InitialFile, Path)}, for a member that has read its archive. */
+    CompletableFuture<Discovered> discover(
+            String listen, @Nullable InitialFile file, ArchiveStart archive, @Nullable Path otherData) {
         return releasingOnFailure(() -> {
             CompletableFuture<Discovered> decision = new CompletableFuture<>();
             EventLoop loop = environment.loop(LoopKind.DISK, "pando-discovery", decision::completeExceptionally);
@@ -167,6 +174,7 @@ public final class MemberBootstrap {
                     config,
                     log,
                     file,
+                    archive,
                     new PeerOverlap(options.peers(), address),
                     address,
                     otherData,
@@ -245,6 +253,9 @@ public final class MemberBootstrap {
             throws IOException {
         if (intent == Intent.START || backup != null) {
             WitnessChecks.checkBootstrap(options);
+        }
+        if (environment.groupName() != null) {
+            MemberArchive.rejectOnHost(options);
         }
         AccessControl access = environment.access(options);
         long incarnation = environment.random();

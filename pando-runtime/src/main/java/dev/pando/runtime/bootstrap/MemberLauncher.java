@@ -1,5 +1,10 @@
 package dev.pando.runtime.bootstrap;
 
+import dev.pando.archive.ArchiveStart;
+import java.util.Optional;
+import dev.pando.backup.InitialData;
+import dev.pando.Archive;
+import dev.pando.storage.directory.Identity;
 import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
 
 import dev.pando.HostOptions;
@@ -63,6 +68,7 @@ public final class MemberLauncher implements AutoCloseable {
     private final String listen;
     private final MemberLogger log = new MemberLogger(NodeConfig.GROUP);
     private final StartWatch watch = new StartWatch("member");
+    private final MemberArchive archive;
 
     /** Null before the first phase of the start, and once a member owns it. */
     private @Nullable StartupTransport transport;
@@ -73,6 +79,7 @@ public final class MemberLauncher implements AutoCloseable {
     MemberLauncher(RaftOptions options, String listen) {
         this.options = options;
         this.listen = Objects.requireNonNull(listen, "listen");
+        this.archive = new MemberArchive(toNodeOptions(options), log);
     }
 
     /** Implements {@link RaftOptions#start}, {@link RaftOptions#join} and {@link RaftOptions#resume}. */
@@ -81,6 +88,7 @@ public final class MemberLauncher implements AutoCloseable {
             requireValidAddress(via);
         }
         try (MemberLauncher launcher = new MemberLauncher(options, listen)) {
+            launcher.checkStoredData();
             if (intent == MemberBootstrap.Intent.START) {
                 launcher.yieldToRunningCluster();
             }
@@ -91,6 +99,7 @@ public final class MemberLauncher implements AutoCloseable {
     /** Like {@link RaftOptions#start}, on a network that the caller has just created, where no cluster runs. */
     public static Member startOnNewNetwork(RaftOptions options, String listen) {
         try (MemberLauncher launcher = new MemberLauncher(options, listen)) {
+            launcher.checkStoredData();
             return launcher.start(MemberBootstrap.Intent.START, List.of(), Timeouts.toMillis(options.joinTimeout()));
         }
     }
@@ -98,16 +107,40 @@ public final class MemberLauncher implements AutoCloseable {
     /** Fails if the member would bootstrap at an address that a running cluster lists. None lists a port of 0. */
     private void yieldToRunningCluster() {
         WitnessChecks.checkBootstrap(toNodeOptions(options));
-        int port = ListenAddresses.parse(listen).port();
-        if (port != 0 && !holdsMember(port)) {
+        if (ListenAddresses.parse(listen).port() != 0 && !holdsMember()) {
             awaitPhase(bootstrap -> bootstrap.watchAddress(listen));
         }
     }
 
-    private boolean holdsMember(int port) {
-        Path directory = Objects.requireNonNullElse(options.dataDir(), MemberBootstrap.defaultDataDir(port));
+    private Path dataDirectory() {
+        Path stated = options.dataDir();
+        return stated != null
+                ? stated
+                : MemberBootstrap.defaultDataDir(ListenAddresses.parse(listen).port());
+    }
+
+    /** Compares the member's data, if it has any, with the point that it should restore. */
+    void checkStoredData() {
+        if (!archive.isSet() || !holdsMember()) {
+            return;
+        }
+        Optional<Identity> identity;
         try {
-            return DataDirectory.holdsMember(disk(options), directory);
+            identity = DataDirectory.identityIn(disk(options), dataDirectory());
+        } catch (IOException e) {
+            return; // opening the directory will report the cause
+        }
+        identity.ifPresent(stored -> archive.checkStored(stored, dataDirectory()));
+    }
+
+    /** Returns what the archive means for this member if it has no data. */
+    ArchiveStart surveyArchive(@Nullable InitialData file) {
+        return archive.isSet() && !holdsMember() ? archive.survey(file) : ArchiveStart.NONE;
+    }
+
+    private boolean holdsMember() {
+        try {
+            return DataDirectory.holdsMember(disk(options), dataDirectory());
         } catch (IOException e) {
             return false; // the directory is missing, or opening it will report the cause
         }
@@ -136,6 +169,12 @@ public final class MemberLauncher implements AutoCloseable {
     }
 
     Member start(MemberBootstrap.Intent intent, List<String> via, long timeoutMs) {
+        ArchiveStart archived = intent == MemberBootstrap.Intent.START ? surveyArchive(null) : ArchiveStart.NONE;
+        archived.requireBootstrap();
+        Archive.Point point = archived.point();
+        if (point != null) {
+            return archive.restore(point, dataDirectory(), backup -> restore(backup, 0));
+        }
         Function<MemberBootstrap, MemberBootstrap.Started> begin = startup -> startup.start(intent, listen, via);
         try {
             return launch(intent, timeoutMs, begin);
@@ -167,15 +206,20 @@ public final class MemberLauncher implements AutoCloseable {
         Advance.check(advanceBy);
         try (MemberLauncher launcher = new MemberLauncher(options, listen)) {
             launcher.yieldToRunningCluster();
-            return launcher.restore(backup, advanceBy);
+            return launcher.restore(new InitialBackup(backup, advanceBy));
         }
     }
 
-    Member restore(Path backup, long advanceBy) {
+    Member restore(InitialData file) {
+        surveyArchive(file).requireBootstrap();
+        return restore(BackupReader.Source.of(file.backup()), file.advanceBy());
+    }
+
+    private Member restore(BackupReader.Source backup, long advanceBy) {
         return launch(
                 MemberBootstrap.Intent.START,
                 Timeouts.toMillis(options.joinTimeout()),
-                startup -> startup.restore(listen, BackupReader.Source.of(backup), advanceBy));
+                startup -> startup.restore(listen, backup, advanceBy));
     }
 
     /** Repairs the member's log from the other members' copies, and waits until the repair is complete. */
@@ -289,6 +333,7 @@ public final class MemberLauncher implements AutoCloseable {
         }
         close();
         try {
+            archive.startUploads(started.member(), threads(options));
             return awaitReady(intent, timeoutMs, started);
         } catch (RaftException e) {
             RaftException failure =

@@ -1,5 +1,6 @@
 package dev.pando.runtime.bootstrap;
 
+import dev.pando.archive.ArchiveStart;
 import dev.pando.AccessStatus;
 import dev.pando.JoinException;
 import dev.pando.RaftException;
@@ -76,6 +77,7 @@ public final class PeerDiscovery {
     private final BootstrapPlan plan;
     private final @Nullable InitialFile file;
     private final PeerFiles files;
+    private final ArchiveStart archive;
 
     /** Null for a host, whose list need not name the members of the fleet's metadata group. */
     private final @Nullable PeerOverlap overlap;
@@ -137,6 +139,7 @@ public final class PeerDiscovery {
             NodeConfig config,
             MemberLogger log,
             @Nullable InitialFile file,
+            ArchiveStart archive,
             @Nullable PeerOverlap overlap,
             String address,
             @Nullable Path otherData,
@@ -148,7 +151,8 @@ public final class PeerDiscovery {
         this.transport = transport;
         this.config = config;
         this.log = log;
-        this.plan = BootstrapPlan.of(config, file != null);
+        this.plan = BootstrapPlan.of(config, file != null || archive.restores());
+        this.archive = archive;
         this.file = file;
         this.files = new PeerFiles(file);
         this.overlap = overlap;
@@ -187,6 +191,7 @@ public final class PeerDiscovery {
                 config,
                 new MemberLogger(GroupNames.METADATA, environment.isSilent()),
                 /* file= */ null,
+                ArchiveStart.NONE,
                 /* overlap= */ null,
                 address,
                 null,
@@ -332,6 +337,11 @@ public final class PeerDiscovery {
                     + " option that names the file."));
             return;
         }
+        String ofPoint = archive.contradiction(status.cluster(), descent.predecessors());
+        if (ofPoint != null) {
+            fail(new JoinException("This member did not join " + source + ", which belongs to " + ofPoint));
+            return;
+        }
         if (overlap != null && overlap.mayBeTrial(status) && !areAllEmptyOrIn(status)) {
             unrelated.put(
                     source,
@@ -416,6 +426,10 @@ public final class PeerDiscovery {
         StartException ofFiles = isNew ? files.refusal() : null;
         if (ofFiles != null) {
             refuse(ofFiles);
+        }
+        String ofArchive = isNew ? archive.refusal() : null;
+        if (ofArchive != null) {
+            refuse(new StartException(ofArchive));
         }
         if (isFirst && isNew && refusal == null) {
             bootstrap();

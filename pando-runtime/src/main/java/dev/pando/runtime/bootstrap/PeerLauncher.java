@@ -1,5 +1,6 @@
 package dev.pando.runtime.bootstrap;
 
+import dev.pando.archive.ArchiveStart;
 import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
 
 import dev.pando.InvalidDataException;
@@ -91,7 +92,10 @@ public final class PeerLauncher {
         }
         InitialFile file = restore == null ? null : InitialFile.of(restore);
         try (MemberLauncher launcher = new MemberLauncher(options, own.listen())) {
-            Discovered discovered = launcher.awaitPhase(bootstrap -> bootstrap.discover(own.listen(), file, otherData));
+            launcher.checkStoredData();
+            ArchiveStart archive = launcher.surveyArchive(restore);
+            Discovered discovered =
+                    launcher.awaitPhase(bootstrap -> bootstrap.discover(own.listen(), file, archive, otherData));
             Member member = start(launcher, discovered, restore);
             if (restore != null && !options.isEphemeral()) {
                 UsedFiles.record(restore, member);
@@ -106,7 +110,7 @@ public final class PeerLauncher {
         if (restore != null && intent == Intent.START) {
             UsedFiles.checkUnused(restore);
             log.info("Verifying and restoring the backup {}.", restore.file());
-            Member restored = launcher.restore(restore.backup(), restore.advanceBy());
+            Member restored = launcher.restore(restore);
             log.setMember(restored.self().id());
             log.info("The backup {} is restored.", restore.file());
             return restored;

@@ -74,7 +74,7 @@ final class StartupData {
                 policy.checkRestore(backup.name(), restorer.summary(), options);
                 if (environment.groupName() == null) { // a host has chosen the id of its group
                     BackupReader.Summary summary = restorer.summary();
-                    cluster = ClusterOrigins.restored(cluster, summary.cluster(), summary.trailerIndex());
+                    cluster = ClusterOrigins.restored(cluster, summary.cluster(), backup.originIndex(summary));
                 }
                 Advance advance = new Advance(advanceBy, environment.wallClockMs(loops.preallocator));
                 restorer.checkVersions(options)

@@ -58,6 +58,10 @@ public record NodeOptions(
         @Nullable Duration retainAge,
         long scrubBytesPerSecond,
         CompactionPolicy compaction,
+        @Nullable String archive,
+        Duration archiveInterval,
+        Duration archiveRetention,
+        @Nullable String restoreTo,
         @Nullable MemberId replaces) {
 
     /** Returns whether any state machine keeps its state in files. */

@@ -1,5 +1,6 @@
 package dev.pando.runtime.local;
 
+import dev.pando.runtime.archive.ArchiveProgress;
 import dev.pando.ClientSession;
 import dev.pando.Compaction;
 import dev.pando.InterruptedOperationException;
@@ -109,6 +110,7 @@ public final class LocalMember implements Member, AccessControlled, AppliedBarri
                 components.lifecycle,
                 components.machines,
                 components.closingSnapshot,
+                components.archive,
                 resources,
                 this.closed,
                 waiters,
@@ -590,6 +592,11 @@ public final class LocalMember implements Member, AccessControlled, AppliedBarri
     /** Whether the member has no entry and no snapshot. Call it only after the member has stopped. */
     public boolean hasEmptyLog() {
         return node.core().lastIndex() == 0;
+    }
+
+    /** Returns null unless the member has an archive. */
+    public @Nullable ArchiveProgress archive() {
+        return components.archive;
     }
 
     public ClusterId cluster() {

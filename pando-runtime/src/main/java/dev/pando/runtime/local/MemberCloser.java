@@ -1,5 +1,6 @@
 package dev.pando.runtime.local;
 
+import dev.pando.runtime.archive.ArchiveProgress;
 import dev.pando.InterruptedOperationException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
@@ -40,6 +41,7 @@ final class MemberCloser {
     private final MembershipLifecycle lifecycle;
     private final @Nullable StateMachineRunner machines;
     private final ClosingSnapshot lastSnapshot;
+    private final @Nullable ArchiveProgress archive;
     private final MemberLoops loops;
     /** Completes when the member has stopped; exceptionally if a failure stopped it. */
     private final CompletableFuture<Void> closed;
@@ -53,6 +55,7 @@ final class MemberCloser {
             MembershipLifecycle lifecycle,
             @Nullable StateMachineRunner machines,
             ClosingSnapshot lastSnapshot,
+            @Nullable ArchiveProgress archive,
             NodeResources resources,
             CompletableFuture<Void> closed,
             PendingCalls waiters,
@@ -61,6 +64,7 @@ final class MemberCloser {
         this.lifecycle = lifecycle;
         this.machines = machines;
         this.lastSnapshot = lastSnapshot;
+        this.archive = archive;
         this.loops = resources.loops();
         this.closed = closed;
         this.waiters = waiters;
@@ -159,6 +163,9 @@ final class MemberCloser {
         tasks.close();
         watch.start();
         awaitCalls();
+        if (archive != null) {
+            archive.finish();
+        }
         NodeOptions options = node.config().options();
         if ((options.leavesOnClose() || options.isEphemeral()) && !closed.isDone()) {
             tryToLeave(leaveTimeoutMs());

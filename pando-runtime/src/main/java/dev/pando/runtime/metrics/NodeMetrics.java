@@ -38,6 +38,7 @@ public final class NodeMetrics {
     private final AtomicLong repairs = new AtomicLong();
     private volatile long divergedMachines;
     private volatile long partlyComparedMachines;
+    private volatile Vitals.Archive archive = new Vitals.Archive(-1, -1);
 
     NodeMetrics(EventLoop node, LogStore store, Transport transport) {
         this.node = node;
@@ -108,6 +109,10 @@ public final class NodeMetrics {
         partlyComparedMachines = count;
     }
 
+    public void setArchive(Vitals.Archive latest) {
+        archive = latest;
+    }
+
     private static void add(AtomicLong count, long more) {
         count.lazySet(count.get() + more);
     }
@@ -135,6 +140,7 @@ public final class NodeMetrics {
                 new Vitals.Network(traffic.connections(), traffic.sentBytes(), traffic.receivedBytes()),
                 waiting,
                 divergedMachines,
-                partlyComparedMachines);
+                partlyComparedMachines,
+                archive);
     }
 }

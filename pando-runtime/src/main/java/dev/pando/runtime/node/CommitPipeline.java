@@ -100,6 +100,9 @@ final class CommitPipeline implements AsyncLogWriter.Listener, Applier.Listener,
             }
         }
         components.monitor.metrics().applied(entries);
+        if (components.archive != null) {
+            components.archive.applied(entries);
+        }
         components.statusPublisher.progressed();
         if (components.machines == null) {
             components.dispatcher.applied(entries, core.durableIndex());

@@ -68,6 +68,9 @@ final class ComponentCycle {
         node.measureUnwatchedDisk();
         components.writer.tick();
         components.exports.tick(components.writer.awaitsSpace());
+        if (components.archive != null) { // a host's replica has none, so it need not become idle
+            components.archive.tick();
+        }
         components.compactor.tick(components.writer.awaitsSpace());
         components.retention.tick();
         if (components.witnessCompaction != null) {
@@ -141,6 +144,9 @@ final class ComponentCycle {
         steps.add(components.snapshots::close);
         steps.add(components.catchUps::close);
         steps.add(components.exports::close);
+        if (components.archive != null) {
+            steps.add(components.archive::close);
+        }
         steps.add(components.packetRouter::close);
         steps.add(components.repairCoordinator::close);
         steps.add(components.haltedCompaction::close);

@@ -1,5 +1,6 @@
 package dev.pando.runtime.node;
 
+import dev.pando.runtime.archive.ArchiveProgress;
 import dev.pando.core.Ready;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.argument.GroupNames;
@@ -112,6 +113,9 @@ public final class NodeComponents {
 
     /** Null unless the member is a host's replica. */
     public final @Nullable Quiescence quiescence;
+
+    /** Null unless the member has an archive. */
+    public final @Nullable ArchiveProgress archive;
 
     /** Null if the member is a host's replica. */
     final @Nullable RecoveryGuard recoveryGuard;
@@ -302,6 +306,9 @@ public final class NodeComponents {
         BackupSnapshot backupSnapshot = new BackupSnapshot(node, machines, () -> isUnconfirmed() || alarm.isDisputed());
         exports = new ExportServer(
                 node, resources, repairCoordinator, dispatcher, compactor.backups(), backupSnapshot::take);
+        archive = ArchiveProgress.isNeeded(config.options())
+                ? new ArchiveProgress(node, resources, monitor, poller, exports, compactor.backups())
+                : null;
         packetRouter = new PacketRouter(node, resources, this);
         stateChanges = new StateChangeNotifier(node, this, resources.environment());
     }

@@ -391,6 +391,9 @@ public final class StatusPublisher {
         if (components.snapshotTurns != null) {
             components.snapshotTurns.addTo(report);
         }
+        if (components.archive != null) {
+            components.archive.addTo(report);
+        }
         return report;
     }
 

@@ -38,6 +38,10 @@ final class ConfiguredOptions {
         set("max-entry-size", properties.maxEntrySize(), (o, size) -> o.maxEntryBytes(Math.toIntExact(size.toBytes())));
         set("retain-size", properties.retainSize(), (o, size) -> o.retainBytes(size.toBytes()));
         set("retain-age", properties.retainAge(), RaftOptions::retainAge);
+        setArchive(properties.archive());
+        set("archive-interval", properties.archiveInterval(), RaftOptions::archiveInterval);
+        set("archive-retention", properties.archiveRetention(), RaftOptions::archiveRetention);
+        set("restore-to", properties.restoreTo(), RaftOptions::restoreTo);
         if (properties.insecure()) {
             options = options.insecure();
         }
@@ -55,6 +59,13 @@ final class ConfiguredOptions {
             options = options.acceptMixedLog();
         }
         return options;
+    }
+
+    /** Does not report the value, which may have been rejected for its credentials. */
+    private void setArchive(@Nullable String location) {
+        if (location != null) {
+            set("archive", "(not shown)", (o, hidden) -> o.archive(location));
+        }
     }
 
     private void setAttribute(String name, String value) {

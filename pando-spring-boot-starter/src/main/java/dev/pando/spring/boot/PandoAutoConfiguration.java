@@ -46,7 +46,9 @@ public class PandoAutoConfiguration {
                 "pando.election-timeout",
                 "pando.join-timeout",
                 "pando.append-timeout",
-                "pando.retain-age");
+                "pando.retain-age",
+"pando.archive-interval",
+"pando.archive-retention");
         RaftOptions options = new ConfiguredOptions(properties, bundles::getIfUnique).options();
         for (RaftOptionsCustomizer customizer : customizers.orderedStream().toList()) {
             options = customizer.customize(options);

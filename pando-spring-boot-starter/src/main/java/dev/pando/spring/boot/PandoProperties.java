@@ -56,6 +56,11 @@ import org.springframework.util.unit.DataSize;
  * @param allowNoPolicy Whether to start without an access policy although the last run enforced one, or the members to
  *     join all do. Every client then has all rights on this member.
  * @param attributes Facts about this member, such as its URL, that members and clients can read while it leads.
+ * @param archive Where to back the cluster up continuously: s3://BUCKET/PREFIX, or a directory that all members share.
+ * @param archiveInterval Time between uploads to the archive, 100 ms to 5 min. Default: 10 s.
+ * @param archiveRetention How long archived points can at least be restored. Default: 7 days.
+ * @param restoreTo The point of the archive from which to bootstrap if no member has data: latest, an index, or a time
+ *     with a zone.
  * @apiNote Application API.
  */
 @ConfigurationProperties("pando")
@@ -89,7 +94,11 @@ public record PandoProperties(
         @DefaultValue("false") boolean witness,
         @DefaultValue("false") boolean rehearseFailover,
         @DefaultValue("false") boolean allowNoPolicy,
-        @DefaultValue Map<String, String> attributes) {
+        @DefaultValue Map<String, String> attributes,
+        @Nullable String archive,
+        @Nullable Duration archiveInterval,
+        @Nullable Duration archiveRetention,
+        @Nullable String restoreTo) {
 
     /**
      * The member's certificate and trusted CAs, from PEM files, key stores or an SSL bundle. Files are reloaded when

@@ -275,6 +275,30 @@ final class PandoAutoConfigurationTest {
 
     @Test
     @Tag("extended")
+    void archiveIsAPropertyAndItsCredentialsAreNotReported(@TempDir Path archive) {
+        application()
+                .withPropertyValues(
+                        "pando.found=true",
+                        "pando.archive=" + archive,
+                        "pando.archive-interval=1m",
+                        "pando.archive-retention=30d")
+                .run(context -> {
+                    RaftOptions options = context.getBean(RaftOptions.class);
+                    assertThat(options.archiveInterval()).hasMinutes(1);
+                    assertThat(options.archiveRetention()).hasDays(30);
+                });
+        assertThat(archive).isNotEmptyDirectory();
+
+        application()
+                .withPropertyValues("pando.found=true", "pando.restore-to=latest", "pando.archive=s3://KEY:SECRET@bucket")
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasStackTraceContaining("neither credentials nor parameters")
+                        .hasMessageNotContaining("SECRET"));
+    }
+
+    @Test
+    @Tag("extended")
     void attributesArePublished() {
         application()
                 .withPropertyValues("pando.found=true", "pando.attributes.http.baseUrl=http://a:80")

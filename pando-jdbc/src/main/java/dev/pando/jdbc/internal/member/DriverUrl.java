@@ -25,7 +25,7 @@ public record DriverUrl(Location location, Map<String, String> member, Connectio
     public static final String PREFIX = "jdbc:pando:";
 
     /** As in sqlite-jdbc, foreign keys are off. */
-    private static final DatabaseOptions DEFAULTS = DatabaseOptions.DEFAULT.withForeignKeys(false);
+    static final DatabaseOptions DEFAULTS = DatabaseOptions.DEFAULT.withForeignKeys(false);
 
     /** Spring leaves a placeholder in a URL if it has no value for it. */
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}]*}");
@@ -72,7 +72,7 @@ public record DriverUrl(Location location, Map<String, String> member, Connectio
     /** Returns whether a connection may start a member without data. Some options name data that exists elsewhere. */
     boolean mayStartWithoutData() {
         return connection.mode() == OpenMode.CREATE
-                || Stream.of("peers", "join", "import", "restore").anyMatch(member::containsKey);
+                || Stream.of("peers", "join", "import", "restore", "restore-to").anyMatch(member::containsKey);
     }
 
     /** @throws IllegalArgumentException naming an option that is unknown or invalid */
@@ -126,7 +126,7 @@ public record DriverUrl(Location location, Map<String, String> member, Connectio
 
     /** A time that was meant in seconds must not pass as milliseconds. */
     private static void requireUnit(String name, String value) {
-        boolean isTime = name.equals("lease") || name.endsWith("-timeout");
+        boolean isTime = name.equals("lease") || name.endsWith("-timeout") || name.startsWith("archive-");
         if (isTime && value.matches("0*[1-9]\\d*")) {
             throw new IllegalArgumentException(
                     "The option " + name + " needs a unit, as in " + value + "ms or " + value + "s.");

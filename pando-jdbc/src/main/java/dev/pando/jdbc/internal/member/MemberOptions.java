@@ -47,6 +47,10 @@ final class MemberOptions {
                     "election-timeout", (options, name, value) -> options.electionTimeout(DurationSyntax.parse(value))),
             Map.entry("join-timeout", (options, name, value) -> options.joinTimeout(DurationSyntax.parse(value))),
             Map.entry("max-entry-size", (options, name, value) -> options.maxEntryBytes(SizeSyntax.parseInt(value))),
+            Map.entry("archive", (options, name, value) -> options.archive(value)),
+            Map.entry("archive-interval", (options, name, value) -> options.archiveInterval(DurationSyntax.parse(value))),
+            Map.entry("archive-retention", (options, name, value) -> options.archiveRetention(DurationSyntax.parse(value))),
+            Map.entry("restore-to", (options, name, value) -> options.restoreTo(value)),
             Map.entry("access-file", (options, name, value) -> options.accessFile(Path.of(value))),
             Map.entry("insecure", (options, name, value) -> isOn(name, value) ? options.insecure() : options),
             Map.entry("read-replica", (options, name, value) -> isOn(name, value) ? options.readReplica() : options),
@@ -131,6 +135,11 @@ final class MemberOptions {
         }
         if (values.containsKey("import") && values.containsKey("restore")) {
             throw new IllegalArgumentException("The options import and restore exclude each other.");
+        }
+        boolean onlyResumes = listen != null && !hasPeers && join == null && !bootstraps;
+        if (options.restoreTo() != null && onlyResumes && !holdsMember(directory)) {
+            throw new IllegalArgumentException(
+                    "The option restore-to creates a cluster, so with listen it needs peers or found.");
         }
         if (values.containsKey("restore")) {
             return startFrom(new InitialBackup(Path.of(values.get("restore")), 0), options, directory);

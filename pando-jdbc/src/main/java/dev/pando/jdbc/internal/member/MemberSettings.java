@@ -1,5 +1,7 @@
 package dev.pando.jdbc.internal.member;
 
+import dev.pando.archive.ArchiveStores;
+import java.util.Optional;
 import dev.pando.RaftOptions;
 import dev.pando.internal.argument.DurationSyntax;
 import dev.pando.internal.argument.PeerList;
@@ -44,6 +46,10 @@ final class MemberSettings {
         values.put("election-timeout", Duration.ofMillis(base.electionTimeoutMs()));
         values.put("join-timeout", base.joinTimeout());
         values.put("max-entry-size", base.maxEntryBytes());
+        values.put("archive-interval", base.archiveInterval());
+        values.put("archive-retention", base.archiveRetention());
+        Optional.ofNullable(base.archive()).ifPresent(location -> values.put("archive", valueOf("archive", location)));
+        Optional.ofNullable(base.restoreTo()).ifPresent(point -> values.put("restore-to", point));
         values.put("insecure", base.isInsecure());
         values.put("read-replica", base.isReadReplica());
         values.put("allow-no-policy", base.allowsNoPolicy());
@@ -55,7 +61,7 @@ final class MemberSettings {
     static Object valueOf(String name, String text) {
         try {
             return switch (name) {
-                case "lease", "election-timeout", "join-timeout" -> DurationSyntax.parse(text);
+                case "lease", "election-timeout", "join-timeout", "archive-interval", "archive-retention" -> DurationSyntax.parse(text);
                 case "max-entry-size" -> SizeSyntax.parseInt(text);
                 case "priority", "max-protocol-level" -> Integer.parseInt(text);
                 case "found", "insecure", "read-replica", "allow-no-policy" -> MemberOptions.isOn(name, text);
@@ -63,6 +69,7 @@ final class MemberSettings {
                 case "listen", "advertise" -> Address.parse(text.toLowerCase(Locale.ROOT));
                 case "access-file", "import", "restore", "tls-dir", "tls-cert", "tls-key", "tls-ca" ->
                     resolved(Path.of(text));
+                case "archive" -> ArchiveStores.isUrl(text) ? text : resolved(Path.of(text));
                 default -> text;
             };
         } catch (IllegalArgumentException | ArithmeticException e) {

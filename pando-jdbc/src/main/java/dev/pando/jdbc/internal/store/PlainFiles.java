@@ -1,5 +1,6 @@
 package dev.pando.jdbc.internal.store;
 
+import java.nio.file.FileSystemException;
 import dev.pando.backup.NewFile;
 import dev.pando.sqlite.internal.connection.Extensions;
 import dev.pando.sqlite.internal.files.DatabaseFiles;
@@ -57,10 +58,7 @@ public final class PlainFiles {
      * only once it is complete and synced.
      */
     public static void export(Snapshot snapshot, Path target) throws SQLException, IOException {
-        if (Files.exists(target)) {
-            throw new FileAlreadyExistsException(target.toString(), null, "the file already exists");
-        }
-        NewFile.requireNoSqliteLog(target);
+        requireNew(target);
         Path scratch = Files.createTempDirectory(target.toAbsolutePath().getParent(), "pando-export-");
         try {
             Path file = PrivateFiles.createFile(scratch.resolve(DatabaseFiles.DATA)); // SQLite keeps its mode
@@ -86,6 +84,17 @@ public final class PlainFiles {
         } finally {
             deleteQuietly(scratch);
         }
+    }
+
+    /** Checks that an export can have this name. */
+    public static void requireNew(Path target) throws IOException {
+        if (Files.exists(target)) {
+            throw new FileAlreadyExistsException(target.toString(), null, "the file already exists");
+        }
+        if (!Files.isDirectory(target.toAbsolutePath().getParent())) {
+            throw new FileSystemException(target.toString(), null, "its directory does not exist");
+        }
+        NewFile.requireNoSqliteLog(target);
     }
 
     /** Throws SQLite's own error if an existing file is not a database. */

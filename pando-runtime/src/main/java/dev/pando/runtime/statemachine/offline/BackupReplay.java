@@ -75,6 +75,7 @@ public final class BackupReplay implements AutoCloseable {
     private final SkipRegistry skips = new SkipRegistry();
     private final CatalogHistory catalogs = new CatalogHistory();
     private final Set<Long> skipRequests = new HashSet<>();
+    private final Set<Integer> leftOut = new HashSet<>();
     private AppliedState state = AppliedState.beginning();
     private ResultCache results = new ResultCache();
     private boolean hasEventSnapshot;
@@ -88,6 +89,10 @@ public final class BackupReplay implements AutoCloseable {
         this.ignoresRawEntries =
                 !options.machines().isEmpty() && (!source.machines().isEmpty() || options.acceptsMixedLog());
         source.machines().forEach(entry -> catalog.put(MachineIds.of(entry.name()), entry));
+        if (source.purpose() == ReplaySource.Purpose.EXPORT) {
+            leftOut.addAll(catalog.keySet());
+            options.machines().forEach(spec -> leftOut.remove(spec.type().id()));
+        }
     }
 
     /** @throws InvalidDataException if the backup's state cannot be computed, or cannot be stored as a snapshot */
@@ -330,9 +335,10 @@ public final class BackupReplay implements AutoCloseable {
         }
     }
 
+    /** An export treats the state machines that it does not need like retired ones. */
     private boolean isRetired(int id) {
         CatalogEntry entry = catalog.get(id);
-        return entry != null && entry.isRetired();
+        return (entry != null && entry.isRetired()) || leftOut.contains(id);
     }
 
     private HostedMachine<?, ?> create(int id, String description) {

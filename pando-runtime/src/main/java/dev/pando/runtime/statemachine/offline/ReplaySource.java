@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The data whose index is to be advanced.
+ * The data that a {@link BackupReplay} applies.
  *
  * @param name the backup or the data directory, for messages
  * @param level the protocol level that the log has reached
@@ -19,7 +19,7 @@ public record ReplaySource(Purpose purpose, String name, int level, List<Catalog
         ContentReader open() throws IOException;
     }
 
-    /** The operation that advances the index, with the words for it in an error message. */
+    /** The operation that needs the replay, with the words for it in an error message. */
     public enum Purpose {
         RESTORE(
                 "restored",
@@ -33,6 +33,8 @@ public record ReplaySource(Purpose purpose, String name, int level, List<Catalog
                 "and run the recovery again before you start the member, which has already left its old cluster",
                 "The CLI has only maps, lock tables, queues and counters; for anything else, omit --advance-index, or"
                         + " use RaftOptions.recovery in the application."),
+        /** Computes the state of the registered state machines, and leaves out all others. */
+        EXPORT("exported", "", "", ""),
         FIRST_START(
                 "started after its recovery",
                 "stop the member, and recover it again",
@@ -57,8 +59,8 @@ public record ReplaySource(Purpose purpose, String name, int level, List<Catalog
         }
     }
 
-    public static ReplaySource of(BackupReader.Source backup, BackupReader.Summary summary) {
+    public static ReplaySource of(Purpose purpose, BackupReader.Source backup, BackupReader.Summary summary) {
         return new ReplaySource(
-                Purpose.RESTORE, backup.name(), summary.level(), summary.machines(), () -> BackupReader.open(backup));
+                purpose, backup.name(), summary.level(), summary.machines(), () -> BackupReader.open(backup));
     }
 }

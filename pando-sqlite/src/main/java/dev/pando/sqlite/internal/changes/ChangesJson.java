@@ -1,5 +1,7 @@
 package dev.pando.sqlite.internal.changes;
 
+import java.nio.ByteBuffer;
+import java.nio.BufferUnderflowException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -35,6 +37,31 @@ public final class ChangesJson {
             dates.settings().forEach(writes.addObject().put(DateSettings.REVISION, dates.revision())::put);
             return writes;
         }
+        addWrites(changes, writes);
+        return writes;
+    }
+
+    /**
+     * Like {@link #describe}, for the first chunk of a staged commit, which begins with parts of a {@link Spool}. Leaves
+     * out a statement that is cut off.
+     */
+    public static JsonNode describeFirstChunk(byte[] chunk) {
+        ArrayNode writes = JsonNodeFactory.instance.arrayNode();
+        ByteBuffer in = ByteBuffer.wrap(chunk);
+        try {
+            while (in.hasRemaining()) {
+                int partBytes = in.getInt();
+                byte[] part = new byte[Math.min(partBytes, in.remaining())];
+                in.get(part);
+                addWrites(part, writes);
+            }
+        } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
+            // The next chunk has the rest.
+        }
+        return writes;
+    }
+
+    private static void addWrites(byte[] changes, ArrayNode writes) {
         ChangesReader reader = new ChangesReader(changes);
         while (reader.offset() < changes.length) {
             Write write = reader.next();
@@ -46,7 +73,6 @@ public final class ChangesJson {
                 node.put("stoppedByConstraint", true);
             }
         }
-        return writes;
     }
 
     private static void add(@Nullable Object value, ArrayNode parameters) {

@@ -1,0 +1,168 @@
+package dev.pando.archive;
+
+import dev.pando.internal.descent.ClusterOrigins;
+import java.util.List;
+import java.util.Optional;
+import java.util.ArrayList;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.io.IOException;
+import java.time.Instant;
+import dev.pando.InvalidDataException;
+import dev.pando.Archive;
+
+/** Finds the one point that a {@link RestoreTarget} means. It never settles for an earlier one. */
+final class PointSearch {
+    private final String location;
+    private final List<History> histories;
+    private final RestoreTarget target;
+    private final PieceReader reader;
+
+    PointSearch(String location, List<History> all, RestoreTarget target, PieceReader reader) {
+        this.location = location;
+        this.histories =
+                all.stream().filter(history -> target.admits(history.cluster)).toList();
+        this.target = target;
+        this.reader = reader;
+        if (histories.isEmpty()) {
+            throw new IllegalArgumentException("The archive " + location + " has no cluster " + target.cluster() + ". "
+                    + describeSpans(all));
+        }
+    }
+
+    /**
+     * @throws IllegalArgumentException if the archive does not reach the point, or has several
+     * @throws InvalidDataException if an object that the point needs is missing
+     */
+    Archive.Point find() throws IOException {
+        List<Archive.Point> found = new ArrayList<>();
+        for (History history : histories) {
+            switch (target.position()) {
+                case RestoreTarget.Latest _ -> addIfLatest(history, found);
+                case RestoreTarget.Index(long index) -> addIndex(history, index, found);
+                case RestoreTarget.Time(long dateMs) -> addTime(history, dateMs, found);
+            }
+        }
+        if (found.size() > 1) {
+            throw ambiguous(found);
+        }
+        if (found.isEmpty()) {
+            throw notFound();
+        }
+        return found.getFirst();
+    }
+
+    /** A history is superseded once another one has begun after its end. */
+    private void addIfLatest(History history, List<Archive.Point> found) {
+        Piece newest = history.newest().orElseThrow();
+        boolean isSuperseded = histories.stream()
+                .anyMatch(other -> !other.cluster.equals(history.cluster)
+                        && (other.firstDateMs() > newest.last().dateMs() || isRestoredFrom(other, newest)));
+        if (!isSuperseded) {
+            found.add(newest.end());
+        }
+    }
+
+    /** Holds whatever the clocks have shown. */
+    private static boolean isRestoredFrom(History successor, Piece end) {
+        return ClusterOrigins.wasRestoredFrom(successor.cluster, end.cluster(), end.lastIndex());
+    }
+
+    private void addIndex(History history, long index, List<Archive.Point> found) throws IOException {
+        Optional<History.Chain> chain = history.chainTo(index);
+        if (chain.isEmpty()) {
+            return;
+        }
+        Piece piece = chain.get().end();
+        if (piece.lastIndex() == index) {
+            found.add(piece.end());
+            return;
+        }
+        RunFormat.Dated dated = reader.readRun(piece).entries().get((int) (index - piece.firstIndex()));
+        found.add(pointOf(history, dated));
+    }
+
+    /** A time is in a history more than once if a leader's clock was set back. */
+    private void addTime(History history, long dateMs, List<Archive.Point> found) throws IOException {
+        for (History.Chain chain : history.chains()) {
+            Piece before = chain.base();
+            for (Piece run : chain.runs()) {
+                addTimeBetween(history, before, run, dateMs, found);
+                before = run;
+            }
+            if (before.last().dateMs() == dateMs) {
+                found.add(before.end());
+            }
+        }
+    }
+
+    private void addTimeBetween(History history, Piece before, Piece run, long dateMs, List<Archive.Point> found)
+            throws IOException {
+        Archive.Point point = before.last().dateMs() <= dateMs ? before.end() : null;
+        boolean mayBeInRun = run.firstDateMs() <= dateMs;
+        if (dateMs >= run.last().dateMs() || (point == null && !mayBeInRun)) {
+            return;
+        }
+        List<RunFormat.Dated> entries = mayBeInRun ? reader.readRun(run).entries() : List.of();
+        for (RunFormat.Dated dated : entries) {
+            if (dated.entry().index() > before.lastIndex() && dated.dateMs() <= dateMs) {
+                point = pointOf(history, dated);
+            }
+        }
+        if (point != null) {
+            found.add(point);
+        }
+    }
+
+    private static Archive.Point pointOf(History history, RunFormat.Dated dated) {
+        return new Archive.Point(history.cluster, dated.entry().index(), Instant.ofEpochMilli(dated.dateMs()));
+    }
+
+    private IllegalArgumentException ambiguous(List<Archive.Point> found) {
+        String choices = found.stream()
+                .map(point -> point + " (" + point.date() + ")")
+                .collect(Collectors.joining(", "));
+        return new IllegalArgumentException("The archive " + location + " has several points for " + target.text()
+                + ". Choose one of " + choices + ".");
+    }
+
+    private RuntimeException notFound() {
+        for (History history : histories) {
+            OptionalLong missing = indexInGap(history);
+            if (missing.isPresent()) {
+                return ArchiveReader.unrestorable(location, target.text(), history, missing.getAsLong(), List.of());
+            }
+        }
+        return new IllegalArgumentException("The archive " + location + " does not have the point " + target.text()
+                + ". " + describeSpans(histories) + " For the end of a history, use latest.");
+    }
+
+    /** Returns an index that the target needs, if a history goes on beyond the target but has a gap before it. */
+    private OptionalLong indexInGap(History history) {
+        Piece newest = history.newest().orElseThrow();
+        for (History.Chain chain : history.chains().reversed()) {
+            Piece end = chain.end();
+            switch (target.position()) {
+                case RestoreTarget.Index(long index) when end.lastIndex() < index && index <= newest.lastIndex() -> {
+                    return OptionalLong.of(index);
+                }
+                case RestoreTarget.Time(long dateMs)
+                when end.last().dateMs() < dateMs && dateMs <= newest.last().dateMs() -> {
+                    return OptionalLong.of(end.lastIndex() + 1);
+                }
+                default -> {}
+            }
+        }
+        return OptionalLong.empty();
+    }
+
+    private static String describeSpans(List<History> described) {
+        String spans = described.stream()
+                .flatMap(history -> history.chains().stream())
+                .map(History.Chain::span)
+                .map(span -> span.first() + " (" + span.first().date() + ") to " + span.last() + " ("
+                        + span.last().date() + ")")
+                .collect(Collectors.joining(", and "));
+        return spans.isEmpty() ? "Nothing can be restored, because no base is left." : "It has " + spans + ".";
+    }
+}

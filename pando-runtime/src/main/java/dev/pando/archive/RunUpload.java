@@ -1,0 +1,97 @@
+package dev.pando.archive;
+
+import java.io.Writer;
+import java.util.List;
+import java.io.IOException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.ArchiveStore;
+
+/** Uploads a member's entries from the end of the archive on, as one run or as several. Not thread-safe. */
+final class RunUpload {
+    private final ArchiveStore store;
+    private final LogReader reader;
+    private final EntryDates dates;
+    private final ArchivedLog.State state;
+    private final Consumer<Piece> onUploaded;
+
+    /** The last entry that is archived or in the open run. */
+    private Piece.Last previous;
+
+    /** That entry's term; 0 if it is not known. */
+    private long previousTerm;
+
+    private RunFormat.@Nullable Writer run;
+
+    RunUpload(
+            ArchiveStore store,
+            LogReader reader,
+            EntryDates dates,
+            ArchivedLog.State state,
+            Piece end,
+            Consumer<Piece> onUploaded) {
+        this.store = store;
+        this.reader = reader;
+        this.dates = dates;
+        this.state = state;
+        this.previous = end.last();
+        this.onUploaded = onUploaded;
+    }
+
+    /**
+     * Compares the archive's last entry with the member's, unless that is compacted.
+     *
+     * @return false if they differ
+     */
+    boolean continuesArchive() throws IOException {
+        List<LogEntry> found = reader.entries(previous.index(), previous.index());
+        if (found.isEmpty()) {
+            return true;
+        }
+        previousTerm = found.getFirst().term();
+        return previous.matches(found.getFirst());
+    }
+
+    /** Uploads up to an applied index. Returns false if compaction has passed the archive. */
+    boolean upload(long lastIndex) throws IOException {
+        try {
+            while (previous.index() < lastIndex) {
+                List<LogEntry> entries = reader.entries(previous.index() + 1, lastIndex);
+                if (entries.isEmpty()) {
+                    break;
+                }
+                for (LogEntry entry : entries) {
+                    add(entry);
+                }
+            }
+            endRun();
+            return previous.index() >= lastIndex;
+        } finally {
+            if (run != null) {
+                run.close();
+            }
+        }
+    }
+
+    private void add(LogEntry entry) throws IOException {
+        long dateMs = dates.dateAfter(previous, entry.term() == previousTerm, entry);
+        RunFormat.Dated dated = new RunFormat.Dated(entry, dateMs);
+        if (run != null && run.accepts(dated)) {
+            run.add(dated);
+        } else {
+            endRun();
+            run = new RunFormat.Writer(state.cluster(), state.isPolicyEnforced(), dated);
+        }
+        previous = Piece.Last.of(entry, dateMs);
+        previousTerm = entry.term();
+    }
+
+    private void endRun() throws IOException {
+        RunFormat.Writer ended = run;
+        run = null;
+        if (ended != null) {
+            onUploaded.accept(ended.putInto(store));
+        }
+    }
+}
