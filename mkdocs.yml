@@ -19,6 +19,7 @@ nav:
   - Guides:
       - guide/concepts.md
       - guide/cluster.md
+      - guide/archive.md
       - guide/testing.md
       - guide/upgrading-applications.md
       - guide/libraries.md

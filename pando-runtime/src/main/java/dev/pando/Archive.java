@@ -1,19 +1,19 @@
 package dev.pando;
 
-import dev.pando.core.membership.ClusterId;
-import dev.pando.backup.NewFile;
-import java.util.Objects;
-import java.util.List;
-import dev.pando.archive.ArchiveStores;
-import java.time.Duration;
-import java.io.IOException;
 import dev.pando.archive.ArchiveReader;
-import java.nio.file.Path;
-import java.time.Instant;
+import dev.pando.archive.ArchiveStores;
 import dev.pando.archive.RestoreTarget;
-import java.util.function.BiConsumer;
-import java.time.ZoneId;
+import dev.pando.backup.NewFile;
+import dev.pando.core.membership.ClusterId;
 import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
 
 /**
  * Reads the archive that members write if they have the option {@link RaftOptions#archive}. It needs no running member,

@@ -1,12 +1,12 @@
 package dev.pando;
 
-import java.util.List;
-import java.io.InputStream;
-import java.net.URI;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.NoSuchFileException;
 import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.URI;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
 
 /**
  * The place that holds an archive: a flat set of named objects that never change. A name is a folder, a slash and a

@@ -1,10 +1,10 @@
 package dev.pando;
 
-import dev.pando.archive.ArchiveStores;
-import dev.pando.archive.RestoreTarget;
 import static dev.pando.OptionValues.require;
 import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
 
+import dev.pando.archive.ArchiveStores;
+import dev.pando.archive.RestoreTarget;
 import dev.pando.core.configuration.ProtocolLevel;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.MemberId;

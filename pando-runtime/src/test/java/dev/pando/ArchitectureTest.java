@@ -103,7 +103,8 @@ final class ArchitectureTest {
                 .that()
                 .resideInAPackage("dev.pando")
                 .and()
-                .haveNameNotMatching("dev\\.pando\\.(RaftOptions|PandoClient|Archive|Backup|Queries|Cancellation)(\\$.*)?")
+                .haveNameNotMatching(
+                        "dev\\.pando\\.(RaftOptions|PandoClient|Archive|Backup|Queries|Cancellation)(\\$.*)?")
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(

@@ -1,27 +1,28 @@
 package dev.pando;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.Arrays;
-import java.util.Collections;
-import org.junit.jupiter.api.Tag;
-import java.util.ArrayList;
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.pando.testsupport.RealClock;
-import java.nio.file.Files;
-import java.time.Instant;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.List;
+import dev.pando.testsupport.ReservedPorts;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import dev.pando.testsupport.ReservedPorts;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Archives real members to a directory, and starts clusters from it. A member that closes uploads its last entries. */
@@ -77,7 +78,9 @@ final class ArchiveTest {
 
     private List<Path> objects(String extension) throws IOException {
         try (Stream<Path> files = Files.walk(archive())) {
-            return files.filter(file -> file.toString().endsWith(extension)).sorted().toList();
+            return files.filter(file -> file.toString().endsWith(extension))
+                    .sorted()
+                    .toList();
         }
     }
 
@@ -116,7 +119,10 @@ final class ArchiveTest {
         assertThat(payloadsAfterStart(options("newer").restoreTo("latest")))
                 .as("after a second loss")
                 .containsExactly("a", "b", "end", "end");
-        assertThat(read(Archive::spans)).map(span -> span.first().cluster()).hasSize(3).doesNotHaveDuplicates();
+        assertThat(read(Archive::spans))
+                .map(span -> span.first().cluster())
+                .hasSize(3)
+                .doesNotHaveDuplicates();
         assertThat(problems()).isEmpty();
     }
 
@@ -216,7 +222,8 @@ final class ArchiveTest {
         assertThatThrownBy(() -> options("new").restoreTo("latest").start(":0"))
                 .hasMessageContainingAll(name, "last good point", "@" + lastGood + " ");
         assertThat(problems()).singleElement().asString().contains(name);
-        assertThat(payloadsAfterStart(options("new").restoreTo(Long.toString(good)))).containsExactly("a");
+        assertThat(payloadsAfterStart(options("new").restoreTo(Long.toString(good))))
+                .containsExactly("a");
     }
 
     @ParameterizedTest
@@ -261,7 +268,9 @@ final class ArchiveTest {
         append(options("old"), "a");
         copy(dir.resolve("old"), dir.resolve("copy"));
         append(options("old"), "b", "c", "d");
-        append(TestOptions.realClock().dataDir(dir.resolve("copy")), Collections.nCopies(laterWrites, "other").toArray(String[]::new));
+        append(
+                TestOptions.realClock().dataDir(dir.resolve("copy")),
+                Collections.nCopies(laterWrites, "other").toArray(String[]::new));
         List<Path> before = objects("");
 
         CompletableFuture<String> failure = new CompletableFuture<>();
@@ -310,9 +319,9 @@ final class ArchiveTest {
     void backupOfAPointKeepsTheRecordOfAnAccessPolicy() throws IOException {
         append(options("old").authorizer((principal, role, group, resource) -> true), "a");
 
-        assertThatThrownBy(() -> options("new").restoreTo("latest").start(":0"))
-                .hasMessageContaining("access policy");
-        assertThat(payloadsAfterStart(options("new").restoreTo("latest").allowNoPolicy())).containsExactly("a");
+        assertThatThrownBy(() -> options("new").restoreTo("latest").start(":0")).hasMessageContaining("access policy");
+        assertThat(payloadsAfterStart(options("new").restoreTo("latest").allowNoPolicy()))
+                .containsExactly("a");
     }
 
     @Test
@@ -322,7 +331,9 @@ final class ArchiveTest {
         assertThatThrownBy(() -> options("a").restoreTo("latest").start(":0")).hasMessageContaining("is empty");
         assertThatThrownBy(() -> Raft.options().ephemeral().restoreTo("latest").start(":0"))
                 .hasMessageContaining("needs the option archive");
-        assertThatThrownBy(() -> options("a").archive(dir.resolve("a/archive").toString()).start(":0"))
+        assertThatThrownBy(() -> options("a")
+                        .archive(dir.resolve("a/archive").toString())
+                        .start(":0"))
                 .hasMessageContaining("within the data directory");
         assertThatThrownBy(() -> options("a").archive(file.toString()).start(":0"))
                 .hasMessageContaining("cannot be read");

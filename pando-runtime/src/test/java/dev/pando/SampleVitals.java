@@ -17,6 +17,6 @@ public final class SampleVitals {
                 new Vitals.Waiting(n++, n++, n++),
                 n++,
                 n,
-new Vitals.Archive(n, n));
+                new Vitals.Archive(n, n));
     }
 }

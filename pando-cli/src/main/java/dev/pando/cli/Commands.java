@@ -1,7 +1,7 @@
 package dev.pando.cli;
 
-import dev.pando.cli.archive.ArchiveCommand;
 import dev.pando.cli.access.AccessCommand;
+import dev.pando.cli.archive.ArchiveCommand;
 import dev.pando.cli.certs.CertsCommand;
 import dev.pando.cli.groups.GroupsCommand;
 import dev.pando.cli.map.DeleteCommand;

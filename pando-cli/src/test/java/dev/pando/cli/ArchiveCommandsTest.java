@@ -1,20 +1,21 @@
 package dev.pando.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Path;
-import java.sql.SQLException;
-import org.junit.jupiter.api.Tag;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.sql.ResultSet;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
+
 import dev.pando.cli.support.PandoFacade;
 import dev.pando.jdbc.PandoDataSource;
-import java.sql.DriverManager;
-import java.sql.Statement;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Finds a mistake in an archive, exports the point before it, and verifies the archive. */
 @Tag("real-clock")
@@ -70,7 +71,9 @@ final class ArchiveCommandsTest {
         execute("CREATE TABLE orders (item)", "INSERT INTO orders VALUES ('tea'), ('rice')", "DELETE\n  FROM orders");
 
         assertThat(output("archive", "list", archive()).lines()).hasSize(2);
-        assertThat(output("archive", "list", archive(), "--around", "latest").lines().skip(1))
+        assertThat(output("archive", "list", archive(), "--around", "latest")
+                        .lines()
+                        .skip(1))
                 .map(line -> line.split("  ", 3)[2])
                 .containsExactly(
                         "CREATE TABLE orders (item) (0 rows)",
@@ -99,7 +102,9 @@ final class ArchiveCommandsTest {
 
         Path run;
         try (Stream<Path> files = Files.walk(Path.of(archive()))) {
-            run = files.filter(file -> file.toString().endsWith(".run")).findAny().orElseThrow();
+            run = files.filter(file -> file.toString().endsWith(".run"))
+                    .findAny()
+                    .orElseThrow();
         }
         Files.write(run, new byte[10]);
 
@@ -114,17 +119,20 @@ final class ArchiveCommandsTest {
             output("put", "--via", member.address(), "--map=m", "colour", "green");
             assertThat(output("status", "--via", member.address())).containsPattern("\narchive  .*(lag|up to date)");
         }
-        assertThat(cli.run("start", "--listen=:0", "--data", dir.resolve("b").toString(), flag)).isEqualTo(1);
+        assertThat(cli.run("start", "--listen=:0", "--data", dir.resolve("b").toString(), flag))
+                .isEqualTo(1);
         assertThat(cli.err()).contains("--restore-to");
 
         try (MemberInProcess member =
                 MemberInProcess.run("start", dir.resolve("b"), flag, "--map=m", "--restore-to=latest")) {
-            assertThat(output("get", "--via", member.address(), "--map=m", "colour")).contains("green");
+            assertThat(output("get", "--via", member.address(), "--map=m", "colour"))
+                    .contains("green");
         }
         String file = dir.resolve("point.backup").toString();
         output("archive", "backup", archive(), "--to=latest", file);
         assertThat(output("verify", file)).contains("is an intact backup");
-        assertThat(cli.run("archive", "export-sqlite", archive(), "--to=latest", file + ".db")).isEqualTo(2);
+        assertThat(cli.run("archive", "export-sqlite", archive(), "--to=latest", file + ".db"))
+                .isEqualTo(2);
         assertThat(cli.err()).contains("no database of the JDBC driver");
     }
 
@@ -135,11 +143,14 @@ final class ArchiveCommandsTest {
         execute("CREATE TABLE orders (item)");
         String file = dir.resolve("out.db").toString();
 
-        assertThat(cli.run("archive", "export-sqlite", archive(), "--to=noon", file)).isEqualTo(2);
+        assertThat(cli.run("archive", "export-sqlite", archive(), "--to=noon", file))
+                .isEqualTo(2);
         assertThat(cli.err()).contains("'noon' is not a point");
-        assertThat(cli.run("archive", "export-sqlite", archive(), "--to=2001-01-01 12:00", file)).isEqualTo(2);
+        assertThat(cli.run("archive", "export-sqlite", archive(), "--to=2001-01-01 12:00", file))
+                .isEqualTo(2);
         assertThat(cli.err()).contains("does not have the point");
-        assertThat(output("archive", "list", archive(), "--around=2001-01-01 12:00")).isEmpty();
+        assertThat(output("archive", "list", archive(), "--around=2001-01-01 12:00"))
+                .isEmpty();
         assertThat(cli.err()).contains("no transaction within 60 s");
         assertThat(Path.of(file)).doesNotExist();
     }

@@ -233,7 +233,7 @@ public final class FakeCluster implements PandoFacade {
                 new Vitals.Waiting(0, 0, 0),
                 0,
                 /* partlyComparedMachines= */ -1,
-new Vitals.Archive(-1, -1));
+                new Vitals.Archive(-1, -1));
     }
 
     private static String role(MemberId member, MemberId leader) {

@@ -326,7 +326,7 @@ class HostRoutesTest {
                 vitals.waiting(),
                 vitals.divergedMachines(),
                 vitals.partlyComparedMachines(),
-vitals.archive());
+                vitals.archive());
         return new Status(
                 status.cluster(),
                 status.self(),

@@ -1,12 +1,11 @@
 package dev.pando.jdbc;
 
-import dev.pando.RaftException;
-import java.io.IOException;
-import dev.pando.jdbc.internal.member.ArchiveExport;
-import dev.pando.archive.ProgressLog;
 import dev.pando.Archive;
 import dev.pando.Member;
+import dev.pando.RaftException;
 import dev.pando.RaftOptions;
+import dev.pando.archive.ProgressLog;
+import dev.pando.jdbc.internal.member.ArchiveExport;
 import dev.pando.jdbc.internal.member.DriverUrl;
 import dev.pando.jdbc.internal.member.UrlDatabase;
 import dev.pando.jdbc.internal.member.UrlPrefixes;
@@ -16,6 +15,7 @@ import dev.pando.service.Service;
 import dev.pando.service.TransactionalStore;
 import dev.pando.sqlite.internal.connection.Extensions;
 import dev.pando.storage.DataDirectoryInUseException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Driver;

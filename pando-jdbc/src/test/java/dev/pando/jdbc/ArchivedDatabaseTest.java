@@ -1,35 +1,36 @@
 package dev.pando.jdbc;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static dev.pando.jdbc.Sql.rows;
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.pando.jdbc.internal.store.PlainFiles;
-import dev.pando.Raft;
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import java.nio.file.Path;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.Codec;
 import dev.pando.CommandContext;
+import dev.pando.MachineType;
+import dev.pando.Member;
+import dev.pando.Raft;
+import dev.pando.StateMachine;
+import dev.pando.jdbc.internal.member.ArchiveExport;
+import dev.pando.jdbc.internal.store.DeclaredExtensions;
+import dev.pando.jdbc.internal.store.PlainFiles;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
-import dev.pando.jdbc.internal.store.DeclaredExtensions;
-import dev.pando.MachineType;
-import java.time.Instant;
-import java.io.InputStream;
-import java.sql.SQLException;
-import dev.pando.jdbc.internal.member.ArchiveExport;
-import java.io.IOException;
-import java.util.Comparator;
+import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.DriverManager;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Tag;
 import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import dev.pando.Codec;
-import dev.pando.StateMachine;
-import dev.pando.Member;
-import java.sql.Connection;
-import static dev.pando.jdbc.Sql.rows;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Archives the driver's database, and exports and restores its past. A member that stops uploads its last entries. */
 @Tag("real-clock")
@@ -91,7 +92,10 @@ final class ArchivedDatabaseTest {
         assertThat(exported(before, "SELECT item FROM orders")).isEqualTo("tea rice");
         assertThat(exported("latest", "SELECT item FROM orders")).isEqualTo("later");
         assertThat(exported("latest", "SELECT name FROM sqlite_schema")).isEqualTo("orders");
-        assertThat(run(url("new", "&restore-to=" + before), "INSERT INTO orders VALUES ('new')", "SELECT item FROM orders"))
+        assertThat(run(
+                        url("new", "&restore-to=" + before),
+                        "INSERT INTO orders VALUES ('new')",
+                        "SELECT item FROM orders"))
                 .isEqualTo("tea rice new");
         try (Stream<Path> files = Files.list(dir)) {
             assertThat(files).noneMatch(file -> file.getFileName().toString().startsWith("pando-"));
@@ -105,7 +109,8 @@ final class ArchivedDatabaseTest {
         PandoDriver.stop(old);
 
         assertThatThrownBy(() -> run(url("new", ""), "SELECT 1")).hasMessageContaining("restore-to=latest");
-        assertThat(run(url("new", "&date_class=TEXT&restore-to=latest"), "SELECT v FROM t")).isEqualTo("1");
+        assertThat(run(url("new", "&date_class=TEXT&restore-to=latest"), "SELECT v FROM t"))
+                .isEqualTo("1");
         assertThat(exported("latest", "SELECT v FROM t")).isEqualTo("1");
     }
 
@@ -135,7 +140,8 @@ final class ArchivedDatabaseTest {
 
         long allStaged = first + counts.lastIndexOf("0");
         String restored = url("new", "&restore-to=" + allStaged);
-        assertThat(run(restored, "INSERT INTO t VALUES (1)", "SELECT count(*) FROM t")).isEqualTo("1");
+        assertThat(run(restored, "INSERT INTO t VALUES (1)", "SELECT count(*) FROM t"))
+                .isEqualTo("1");
     }
 
     @Test
@@ -181,13 +187,16 @@ final class ArchivedDatabaseTest {
         DeclaredExtensions.OF_PROCESS.reset();
 
         assertThatThrownBy(() -> exported("latest", "SELECT 1"))
-                .isInstanceOfSatisfying(SQLException.class, e -> assertThat(ArchiveExport.lacksExtension(e)).isTrue())
+                .isInstanceOfSatisfying(
+                        SQLException.class,
+                        e -> assertThat(ArchiveExport.lacksExtension(e)).isTrue())
                 .hasMessageContainingAll("backwards", "PandoDriver.exportArchived");
     }
 
     @Test
     void mistakesInTheUrlNameTheOption() {
-        assertThatThrownBy(() -> run(url("a", "&archive-interval=10"), "SELECT 1")).hasMessageContaining("needs a unit");
+        assertThatThrownBy(() -> run(url("a", "&archive-interval=10"), "SELECT 1"))
+                .hasMessageContaining("needs a unit");
         urls.clear();
         assertThatThrownBy(() -> run(url("a", "&restore-to=2027-01-08T14:03"), "SELECT 1"))
                 .hasMessageContainingAll("restore-to", "zone");

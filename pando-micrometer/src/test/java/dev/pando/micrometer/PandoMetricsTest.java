@@ -96,7 +96,7 @@ final class PandoMetricsTest {
                             "handler=0.0",
                             "mismatch=0.0",
                             "outbox=0.0",
-"archive=0.0");
+                            "archive=0.0");
         }
     }
 

@@ -1,25 +1,26 @@
 package dev.pando.archive;
 
 import static java.util.Objects.requireNonNull;
+
+import dev.pando.Archive;
+import dev.pando.ArchiveStore;
+import dev.pando.Backup;
+import dev.pando.Entry;
+import dev.pando.InvalidDataException;
 import dev.pando.backup.NewFile;
 import dev.pando.core.membership.ClusterId;
-import java.util.function.LongConsumer;
+import dev.pando.internal.Failures;
+import dev.pando.internal.argument.Timeouts;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.ArrayList;
-import java.time.Duration;
-import dev.pando.internal.argument.Timeouts;
-import java.util.stream.Collectors;
-import java.io.IOException;
-import java.time.Instant;
-import java.util.function.BiConsumer;
 import java.util.concurrent.atomic.AtomicLong;
-import dev.pando.internal.Failures;
-import dev.pando.InvalidDataException;
-import dev.pando.Entry;
-import dev.pando.Backup;
-import dev.pando.ArchiveStore;
-import dev.pando.Archive;
+import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 
 /** Implements {@link Archive}. It only reads the store, and lists it again for each call. Thread-safe. */
 public final class ArchiveReader {
@@ -113,7 +114,8 @@ public final class ArchiveReader {
                 ? history.describeGapBefore(index)
                 : bad.stream().map(Failures::messageOf).collect(Collectors.joining(", and "));
         String remedy = history.lastGoodBefore(index)
-                .map(good -> "The last good point before it is " + good.end() + " (" + good.end().date() + ").")
+                .map(good -> "The last good point before it is " + good.end() + " ("
+                        + good.end().date() + ").")
                 .orElse("No earlier point can be restored either.");
         return new InvalidDataException(
                 "The point " + point + " cannot be restored from " + location + ", because " + reason + ". " + remedy);
@@ -128,7 +130,9 @@ public final class ArchiveReader {
                 : requireNonNull(centre).date().toEpochMilli();
         long withinMs = Math.min(Timeouts.toMillis(within), Long.MAX_VALUE / 2);
         for (History history : histories) {
-            boolean isMeant = centre == null ? around.admits(history.cluster) : centre.cluster().equals(history.cluster);
+            boolean isMeant = centre == null
+                    ? around.admits(history.cluster)
+                    : centre.cluster().equals(history.cluster);
             if (isMeant) {
                 readBetween(history, centreMs - withinMs, centreMs + withinMs, consumer);
             }

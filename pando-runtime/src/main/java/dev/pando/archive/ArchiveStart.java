@@ -1,17 +1,17 @@
 package dev.pando.archive;
 
+import dev.pando.Archive;
+import dev.pando.ArchiveStore;
+import dev.pando.InvalidDataException;
+import dev.pando.StartException;
+import dev.pando.backup.InitialData;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.internal.descent.ClusterOrigins;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import dev.pando.internal.descent.ClusterOrigins;
-import java.util.ArrayList;
-import dev.pando.backup.InitialData;
-import java.io.IOException;
 import org.jspecify.annotations.Nullable;
-import dev.pando.StartException;
-import dev.pando.InvalidDataException;
-import dev.pando.ArchiveStore;
-import dev.pando.Archive;
 
 /**
  * What an archive means for a member that starts: whether it restores a point, and whether it may bootstrap at all.
@@ -131,7 +131,8 @@ public record ArchiveStart(
         Archive.Point origin = point;
         boolean isOther = origin == null
                 ? ClusterOrigins.hasStartedEmpty(lineage.getFirst())
-                : lineage.stream().noneMatch(id -> ClusterOrigins.wasRestoredFrom(id, origin.cluster(), origin.index()));
+                : lineage.stream()
+                        .noneMatch(id -> ClusterOrigins.wasRestoredFrom(id, origin.cluster(), origin.index()));
         if (!isOther) {
             return null;
         }

@@ -1,12 +1,12 @@
 package dev.pando.archive;
 
 import dev.pando.ArchiveStore;
-import java.util.Optional;
-import java.util.regex.Pattern;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.net.URI;
+import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.regex.Pattern;
 
 /** Opens the store at an archive's location, which is a directory or a URL. Stateless. */
 public final class ArchiveStores {

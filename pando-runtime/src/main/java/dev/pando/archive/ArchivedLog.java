@@ -1,10 +1,10 @@
 package dev.pando.archive;
 
-import java.util.function.LongFunction;
-import java.util.concurrent.CompletableFuture;
 import dev.pando.core.membership.ClusterId;
-import org.jspecify.annotations.Nullable;
 import dev.pando.transport.Packet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** What the {@link Archiver} needs from its member. Any thread may call it. */
 public interface ArchivedLog {

@@ -1,18 +1,18 @@
 package dev.pando.archive;
 
+import dev.pando.ArchiveStore;
 import dev.pando.core.membership.ClusterId;
-import java.util.concurrent.TimeUnit;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
-import java.io.IOException;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import dev.pando.ArchiveStore;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a cluster's history in the archive up to date, one {@link #step} for each interval. It records nothing on the
@@ -154,7 +154,8 @@ public final class Archiver {
         }
         try (LogReader reader = new LogReader(member, waiter)) {
             Piece end = chains.get(chains.size() - 2).end();
-            RunUpload runs = new RunUpload(store, reader, member.dates(), state, end, run -> history = history.with(run));
+            RunUpload runs =
+                    new RunUpload(store, reader, member.dates(), state, end, run -> history = history.with(run));
             boolean isContinued = runs.continuesArchive();
             if (isContinued) {
                 runs.upload(chains.getLast().base().lastIndex());
@@ -261,8 +262,10 @@ public final class Archiver {
         }
         // The bases go first, so that an interruption leaves no chain with a hole.
         store.delete(unneeded.stream().filter(Piece::isBase).map(Piece::name).toList());
-        store.delete(
-                unneeded.stream().filter(piece -> !piece.isBase()).map(Piece::name).toList());
+        store.delete(unneeded.stream()
+                .filter(piece -> !piece.isBase())
+                .map(Piece::name)
+                .toList());
         history = history.without(unneeded);
     }
 

@@ -1,25 +1,26 @@
 package dev.pando.archive;
 
 import static java.util.Objects.requireNonNull;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.atomic.AtomicBoolean;
+
+import dev.pando.ArchiveStore;
+import dev.pando.internal.Failures;
+import dev.pando.internal.argument.Timeouts;
+import dev.pando.internal.call.Interrupts;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.Executors;
-import dev.pando.internal.argument.Timeouts;
-import java.time.Duration;
-import java.io.IOException;
 import java.util.concurrent.ExecutorService;
-import dev.pando.internal.call.Interrupts;
-import org.slf4j.LoggerFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.io.InterruptedIOException;
-import dev.pando.internal.Failures;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
-import dev.pando.ArchiveStore;
+import org.slf4j.LoggerFactory;
 
 /** Runs a member's {@link Archiver} on the real clock: one thread for the runs, and one for bases. Thread-safe. */
 public final class ArchiverThreads {

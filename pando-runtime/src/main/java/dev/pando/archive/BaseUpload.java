@@ -1,15 +1,15 @@
 package dev.pando.archive;
 
-import java.io.OutputStream;
-import dev.pando.backup.BackupWriter;
-import java.util.List;
-import dev.pando.core.SnapshotPoint;
-import java.io.IOException;
-import java.io.BufferedOutputStream;
-import java.util.zip.Deflater;
-import dev.pando.core.entry.LogEntry;
-import java.util.concurrent.atomic.AtomicLong;
 import dev.pando.ArchiveStore;
+import dev.pando.backup.BackupWriter;
+import dev.pando.core.SnapshotPoint;
+import dev.pando.core.entry.LogEntry;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
 /** Streams one base from a member to the store. One thread at a time uses it. */

@@ -1,17 +1,18 @@
 package dev.pando.archive;
 
 import static java.util.Objects.requireNonNull;
+
+import dev.pando.Backup;
+import dev.pando.InvalidDataException;
 import dev.pando.backup.BackupReader;
-import java.io.OutputStream;
 import dev.pando.backup.BackupWriter;
+import dev.pando.core.entry.LogEntry;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.io.IOException;
 import org.jspecify.annotations.Nullable;
-import dev.pando.core.entry.LogEntry;
-import dev.pando.InvalidDataException;
-import dev.pando.Backup;
 
 /**
  * Joins a chain into an ordinary backup that ends at an index. It compares the entries with the names of all other

@@ -1,9 +1,9 @@
 package dev.pando.archive;
 
-import java.util.function.LongConsumer;
-import java.io.InputStream;
-import java.io.IOException;
 import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.function.LongConsumer;
 
 /** Reports how many bytes are read from a stream. */
 class CountingStream extends FilterInputStream {

@@ -1,21 +1,22 @@
 package dev.pando.archive;
 
-import dev.pando.ArchiveStore;
 import static java.util.Objects.requireNonNull;
+
+import dev.pando.ArchiveStore;
 import dev.pando.backup.NewFile;
-import java.io.InputStream;
-import java.util.stream.Stream;
-import java.nio.file.NoSuchFileException;
+import dev.pando.storage.FileDisk;
 import dev.pando.storage.permissions.PrivateFiles;
-import java.util.List;
-import java.util.UUID;
-import java.util.ArrayList;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.io.IOException;
-import java.nio.file.Path;
-import dev.pando.storage.FileDisk;
-import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
 
 /** An archive in a directory, whose files only their owner can read. Several hosts may share it. Thread-safe. */
 final class DirectoryStore implements ArchiveStore {

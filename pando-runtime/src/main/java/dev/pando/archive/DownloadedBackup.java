@@ -1,19 +1,19 @@
 package dev.pando.archive;
 
-import java.nio.channels.Channels;
-import java.io.InputStream;
-import dev.pando.storage.permissions.PrivateFiles;
-import java.util.List;
-import java.util.UUID;
-import java.io.IOException;
-import java.nio.channels.FileChannel;
+import dev.pando.Archive;
 import dev.pando.backup.BackupReader;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import org.jspecify.annotations.Nullable;
+import dev.pando.storage.permissions.PrivateFiles;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
-import dev.pando.Archive;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A point of an archive as the source of a restore, which reads it several times. The first read downloads it into a

@@ -1,19 +1,19 @@
 package dev.pando.archive;
 
-import java.util.Collection;
-import dev.pando.core.membership.ClusterId;
-import java.util.stream.Stream;
-import java.util.Map;
-import java.util.List;
-import java.util.Optional;
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import java.util.HashSet;
-import java.io.IOException;
-import java.util.Locale;
-import java.util.Comparator;
-import dev.pando.ArchiveStore;
 import dev.pando.Archive;
+import dev.pando.ArchiveStore;
+import dev.pando.core.membership.ClusterId;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The pieces of one cluster, and what can be restored from them. Runs may overlap, because two members may upload
@@ -60,7 +60,8 @@ final class History {
     History(ClusterId cluster, Collection<Piece> pieces) {
         this.cluster = cluster;
         this.bases = pieces.stream().filter(Piece::isBase).sorted(ORDER).toList();
-        this.runs = pieces.stream().filter(piece -> !piece.isBase()).sorted(ORDER).toList();
+        this.runs =
+                pieces.stream().filter(piece -> !piece.isBase()).sorted(ORDER).toList();
     }
 
     /** Lists the pieces of one cluster. */

@@ -1,15 +1,15 @@
 package dev.pando.archive;
 
-import java.util.Set;
+import dev.pando.ArchiveStore;
+import dev.pando.core.entry.LogEntry;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.ArrayList;
+import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.HashSet;
-import java.io.IOException;
-import java.util.LinkedHashSet;
-import dev.pando.core.entry.LogEntry;
-import dev.pando.ArchiveStore;
 
 /** Reads every object of a history, and finds what would fail a restore. An instance serves one check. */
 final class HistoryCheck {
@@ -38,7 +38,8 @@ final class HistoryCheck {
         }
         // The leader may have deleted expired objects meanwhile.
         History current = History.of(store, history.cluster);
-        long oldestIndex = current.bases.isEmpty() ? 0 : current.bases.getFirst().lastIndex();
+        long oldestIndex =
+                current.bases.isEmpty() ? 0 : current.bases.getFirst().lastIndex();
         Set<Piece> listed = new HashSet<>(current.pieces());
         List<String> problems = new ArrayList<>();
         bad.stream()

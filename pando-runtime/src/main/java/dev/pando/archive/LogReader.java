@@ -1,13 +1,13 @@
 package dev.pando.archive;
 
-import java.util.function.LongFunction;
-import java.nio.ByteBuffer;
-import java.io.InputStream;
-import java.util.List;
 import dev.pando.core.SnapshotPoint;
-import java.io.IOException;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.transport.Packet;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.LongFunction;
 
 /** Reads a member's snapshot and entries through one export, and blocks while it does. Not thread-safe. */
 final class LogReader implements AutoCloseable {
@@ -64,7 +64,8 @@ final class LogReader implements AutoCloseable {
     private Packet call(LongFunction<Packet> request) throws IOException {
         Packet response = waiter.await(export.call(request));
         if (response instanceof Packet.Refused refused) {
-            throw new IOException("The member could not read its data. " + refused.refusal().detail());
+            throw new IOException(
+                    "The member could not read its data. " + refused.refusal().detail());
         }
         return response;
     }

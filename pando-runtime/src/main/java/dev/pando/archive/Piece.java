@@ -1,14 +1,14 @@
 package dev.pando.archive;
 
+import dev.pando.Archive;
+import dev.pando.ArchiveStore;
+import dev.pando.core.entry.LogEntry;
 import dev.pando.core.membership.ClusterId;
-import java.util.regex.Matcher;
-import java.util.Optional;
-import java.util.regex.Pattern;
 import java.time.Instant;
 import java.util.Locale;
-import dev.pando.core.entry.LogEntry;
-import dev.pando.ArchiveStore;
-import dev.pando.Archive;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * One object of an archive. Its name holds everything that planning needs, so that one listing replaces many reads.

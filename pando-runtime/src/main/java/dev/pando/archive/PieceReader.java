@@ -1,28 +1,29 @@
 package dev.pando.archive;
 
 import static java.util.Objects.requireNonNull;
-import dev.pando.backup.BackupReader;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.file.NoSuchFileException;
-import java.util.concurrent.ExecutionException;
-import java.util.function.LongConsumer;
-import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.Deque;
-import java.io.UncheckedIOException;
-import java.io.IOException;
-import java.util.concurrent.ExecutorService;
-import java.util.Iterator;
-import java.util.ArrayDeque;
-import dev.pando.backup.BackupException;
-import java.io.EOFException;
-import java.util.zip.ZipException;
-import java.util.zip.GZIPInputStream;
-import java.io.InterruptedIOException;
-import dev.pando.internal.Failures;
-import java.util.concurrent.Future;
+
 import dev.pando.ArchiveStore;
+import dev.pando.backup.BackupException;
+import dev.pando.backup.BackupReader;
+import dev.pando.internal.Failures;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.LongConsumer;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
 
 /** Reads and checks an archive's objects, and reports the bytes that it has fetched. One thread uses it. */
 final class PieceReader {

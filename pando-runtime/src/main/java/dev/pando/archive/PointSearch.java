@@ -1,15 +1,15 @@
 package dev.pando.archive;
 
+import dev.pando.Archive;
+import dev.pando.InvalidDataException;
 import dev.pando.internal.descent.ClusterOrigins;
-import java.util.List;
-import java.util.Optional;
-import java.util.ArrayList;
-import java.util.OptionalLong;
-import java.util.stream.Collectors;
 import java.io.IOException;
 import java.time.Instant;
-import dev.pando.InvalidDataException;
-import dev.pando.Archive;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
 
 /** Finds the one point that a {@link RestoreTarget} means. It never settles for an earlier one. */
 final class PointSearch {
@@ -25,8 +25,8 @@ final class PointSearch {
         this.target = target;
         this.reader = reader;
         if (histories.isEmpty()) {
-            throw new IllegalArgumentException("The archive " + location + " has no cluster " + target.cluster() + ". "
-                    + describeSpans(all));
+            throw new IllegalArgumentException(
+                    "The archive " + location + " has no cluster " + target.cluster() + ". " + describeSpans(all));
         }
     }
 
@@ -119,9 +119,8 @@ final class PointSearch {
     }
 
     private IllegalArgumentException ambiguous(List<Archive.Point> found) {
-        String choices = found.stream()
-                .map(point -> point + " (" + point.date() + ")")
-                .collect(Collectors.joining(", "));
+        String choices =
+                found.stream().map(point -> point + " (" + point.date() + ")").collect(Collectors.joining(", "));
         return new IllegalArgumentException("The archive " + location + " has several points for " + target.text()
                 + ". Choose one of " + choices + ".");
     }
@@ -143,7 +142,8 @@ final class PointSearch {
         for (History.Chain chain : history.chains().reversed()) {
             Piece end = chain.end();
             switch (target.position()) {
-                case RestoreTarget.Index(long index) when end.lastIndex() < index && index <= newest.lastIndex() -> {
+                case RestoreTarget.Index(long index)
+                when end.lastIndex() < index && index <= newest.lastIndex() -> {
                     return OptionalLong.of(index);
                 }
                 case RestoreTarget.Time(long dateMs)

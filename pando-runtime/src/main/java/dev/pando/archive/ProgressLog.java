@@ -1,9 +1,9 @@
 package dev.pando.archive;
 
-import org.slf4j.LoggerFactory;
+import dev.pando.Archive;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import dev.pando.Archive;
+import org.slf4j.LoggerFactory;
 
 /** Logs the progress of a restore every few seconds, so that a long one does not look stuck. Not thread-safe. */
 public final class ProgressLog implements Archive.Progress {

@@ -1,19 +1,19 @@
 package dev.pando.archive;
 
 import dev.pando.core.membership.ClusterId;
-import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.List;
-import java.util.regex.Pattern;
+import java.time.DateTimeException;
 import java.time.Instant;
-import java.util.Locale;
-import org.jspecify.annotations.Nullable;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.time.ZoneId;
-import java.time.DateTimeException;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A point as a user has named it: {@code latest}, an index or a time, perhaps after a cluster's id and {@code @}.
@@ -24,8 +24,8 @@ public record RestoreTarget(String text, String cluster, Position position) {
     private static final Pattern FORM = Pattern.compile("(?:([0-9a-f]{4,32})@)?(.*)", Pattern.DOTALL);
 
     /** The date, the time of day, and the zone. */
-    private static final Pattern TIME =
-            Pattern.compile("(?:(\\d{4}-\\d\\d-\\d\\d)[t ]+)?(\\d\\d?:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?) *(z|utc|[+-][\\d:]+)?");
+    private static final Pattern TIME = Pattern.compile(
+            "(?:(\\d{4}-\\d\\d-\\d\\d)[t ]+)?(\\d\\d?:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?) *(z|utc|[+-][\\d:]+)?");
 
     /** Where in a history the point is. */
     public sealed interface Position {}

@@ -1,29 +1,29 @@
 package dev.pando.archive;
 
-import java.io.InputStream;
-import dev.pando.core.entry.LogEntry;
-import dev.pando.core.membership.ClusterId;
-import java.util.Arrays;
-import java.io.ByteArrayInputStream;
-import java.util.ArrayList;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.NoSuchElementException;
-import java.nio.BufferUnderflowException;
-import dev.pando.core.entry.EntryKind;
-import java.util.Objects;
-import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.util.List;
-import java.io.ByteArrayOutputStream;
-import java.io.BufferedOutputStream;
-import dev.pando.core.encoding.Varint;
-import dev.pando.core.entry.Proposal;
 import dev.pando.ArchiveStore;
+import dev.pando.core.encoding.Varint;
+import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.core.entry.Proposal;
+import dev.pando.core.membership.ClusterId;
 import dev.pando.internal.Failures;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
-import java.io.Closeable;
 
 /**
  * The layout of a run, which is one gzip stream of the following. Integers are big-endian.
@@ -89,7 +89,9 @@ final class RunFormat {
             this.last = first;
             this.out = new BufferedOutputStream(new GZIPOutputStream(stored, BUFFER_BYTES), BUFFER_BYTES);
             ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).put(MAGIC).putInt(FORMAT);
-            header.putLong(cluster.high()).putLong(cluster.low()).putLong(first.entry().index());
+            header.putLong(cluster.high())
+                    .putLong(cluster.low())
+                    .putLong(first.entry().index());
             out.write(header.put((byte) (isPolicyEnforced ? 1 : 0)).array());
             add(first);
         }

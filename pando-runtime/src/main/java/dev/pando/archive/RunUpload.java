@@ -1,12 +1,11 @@
 package dev.pando.archive;
 
-import java.io.Writer;
-import java.util.List;
+import dev.pando.ArchiveStore;
+import dev.pando.core.entry.LogEntry;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import dev.pando.core.entry.LogEntry;
-import dev.pando.ArchiveStore;
 
 /** Uploads a member's entries from the end of the archive on, as one run or as several. Not thread-safe. */
 final class RunUpload {

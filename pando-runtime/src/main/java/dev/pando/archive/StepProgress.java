@@ -1,8 +1,8 @@
 package dev.pando.archive;
 
-import java.util.function.LongConsumer;
-import java.util.List;
 import dev.pando.Archive;
+import java.util.List;
+import java.util.function.LongConsumer;
 
 /** Adds up the bytes of one step of a restore, and passes the sum on. Not thread-safe. */
 final class StepProgress implements LongConsumer {

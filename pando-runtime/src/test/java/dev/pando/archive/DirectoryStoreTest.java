@@ -1,14 +1,15 @@
 package dev.pando.archive;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.ArchiveStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.attribute.FileTime;
 import org.junit.jupiter.api.Test;
-import dev.pando.ArchiveStore;
+import org.junit.jupiter.api.io.TempDir;
 
 final class DirectoryStoreTest {
     private static final String FOLDER = "a".repeat(32);

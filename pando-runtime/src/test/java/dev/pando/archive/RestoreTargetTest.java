@@ -1,13 +1,14 @@
 package dev.pando.archive;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.params.provider.CsvSource;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.time.Instant;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
 import java.time.ZoneId;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class RestoreTargetTest {
     private static final ZoneId BERLIN = ZoneId.of("Europe/Berlin");
@@ -23,7 +24,8 @@ final class RestoreTargetTest {
         "3F2A9C1E@2027-07-08 14:03,       2027-07-08T12:03:00Z"
     })
     void timesAreReadAsPeopleWriteThem(String text, Instant meant) {
-        assertThat(RestoreTarget.parse(text, BERLIN).position()).isEqualTo(new RestoreTarget.Time(meant.toEpochMilli()));
+        assertThat(RestoreTarget.parse(text, BERLIN).position())
+                .isEqualTo(new RestoreTarget.Time(meant.toEpochMilli()));
     }
 
     @Test

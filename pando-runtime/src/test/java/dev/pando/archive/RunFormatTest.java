@@ -1,21 +1,22 @@
 package dev.pando.archive;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.List;
-import java.util.Base64;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.ArchiveStore;
+import dev.pando.core.entry.EntryKind;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.core.entry.Proposal;
+import dev.pando.core.membership.ClusterId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
 import java.util.Arrays;
-import dev.pando.core.entry.LogEntry;
-import dev.pando.core.entry.EntryKind;
-import dev.pando.core.membership.ClusterId;
+import java.util.Base64;
+import java.util.List;
 import org.junit.jupiter.api.Test;
-import dev.pando.core.entry.Proposal;
-import dev.pando.ArchiveStore;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Archives outlive releases, so the name and the bytes of a run must stay readable. */
 final class RunFormatTest {
@@ -26,9 +27,9 @@ final class RunFormatTest {
             dated(9, 3, 1_005, new Proposal(EntryKind.DATA, 4, 1, 0, new byte[0])));
 
     private static final String GOLDEN_NAME = "0000000000000001fffffffffffffffe/"
- + "0000000000000000007-0000000000000000009-1800000001000-1800000001005-1005-eb020dc1.run";
+            + "0000000000000000007-0000000000000000009-1800000001000-1800000001005-1005-eb020dc1.run";
     private static final String GOLDEN = "H4sIAAAAAAAA/wtw9HPxDwr1Y2BgYGSAAMb/EPAPymdnZGRgesH+YvnHQxtN"
- + "gHym//+ZGVhZOX9D1f1nZC5JTWQC6f8BF/oPZzEAAOIHAJtjAAAA";
+            + "gHym//+ZGVhZOX9D1f1nZC5JTWQC6f8BF/oPZzEAAOIHAJtjAAAA";
 
     @TempDir
     Path dir;
@@ -79,7 +80,8 @@ final class RunFormatTest {
 
     @Test
     void runUnderAnotherNameIsRejected() {
-        Piece renamed = Piece.parse(new ArchiveStore.Item(GOLDEN_NAME.replace("07-", "06-"), 0)).orElseThrow();
+        Piece renamed = Piece.parse(new ArchiveStore.Item(GOLDEN_NAME.replace("07-", "06-"), 0))
+                .orElseThrow();
 
         assertThatThrownBy(() -> RunFormat.decode(renamed, Base64.getDecoder().decode(GOLDEN)))
                 .hasMessageContaining("other entries than its name states");

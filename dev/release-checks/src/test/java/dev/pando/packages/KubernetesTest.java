@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.testsupport.ReservedPorts;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,20 +32,6 @@ final class KubernetesTest {
     private static final String DRY_RUN = "apply --dry-run=server --validate=strict --filename ";
     private static final Pattern EXEC = Pattern.compile("kubectl exec (\\S+) -- (.*)");
     private static final Pattern COPY = Pattern.compile("kubectl cp (.*?)([\\w-]+):(/.*)");
-
-    private static final String RESTORE_CONFIGURATION = """
-        package com.example;
-
-        import dev.pando.*;
-        import dev.pando.spring.boot.PandoProperties;
-        import java.nio.file.Path;
-        import org.springframework.context.annotation.*;
-
-        @Configuration
-        class Restore {
-        %s
-        }
-        """;
 
     @RegisterExtension
     final ReservedPorts ports = new ReservedPorts();
@@ -182,7 +167,7 @@ final class KubernetesTest {
     }
 
     @Test
-    void springExampleFailsNoCallDuringARolloutAndIsRestoredFromABackup() throws Exception {
+    void springExampleFailsNoCallDuringARolloutAndIsRestoredFromItsArchive() throws Exception {
         startControlPlane("notes");
         shell("cp '" + ROOT.resolve(EXAMPLE) + "/kubernetes.yaml' .");
         containers.mountImage(ROOT.resolve(EXAMPLE));
@@ -200,15 +185,17 @@ final class KubernetesTest {
                 .containsExactly("notes-2 left 2 ready", "notes-1 left 2 ready", "notes-0 left 2 ready");
         assertThat(voters("notes-0")).isEqualTo(addresses(3));
 
-        follow("pando verify notes.backup");
-        curl(0, save.replace("two pints", "not in the backup"));
+        String archive = dir.resolve("archive").toString();
+        run(Runbook.commands("PANDO_ARCHIVE=").stream()
+                .map(command -> command.replace("s3://backups/notes", archive))
+                .toList());
+        curl(0, save.replace("two pints", "three pints"));
         kubelet.setRunsHooks(false); // a hook fails on purpose once there is no quorum to protect
         plane.kubectl("scale statefulset/notes --replicas=0");
-        plane.kubectl("delete pvc --all"); // returns once the pods are gone, so none uses the former jar
-        mountAnImageThatRestores();
-        follow("app=notes:restore");
+        plane.kubectl("delete pvc --all"); // returns once the pods are gone
+        follow("PANDO_RESTORE_TO=latest");
         String find = save.substring(0, save.indexOf("commands/save")) + "queries/find -d '{\"name\": \"milk\"}'";
-        assertThat(curl(2, find)).isEqualTo("{\"text\":\"two pints\"}");
+        assertThat(curl(2, find)).isEqualTo("{\"text\":\"three pints\"}");
         assertThat(voters("notes-0")).isEqualTo(addresses(3));
         assertThat(kubelet.failures()).isEmpty();
     }
@@ -258,22 +245,6 @@ final class KubernetesTest {
 
     private String curl(int pod, String command) throws IOException, InterruptedException {
         return containers.output(pod, List.of("sh", "-c", command), NoteWriters.NO_PROXY);
-    }
-
-    /** Replaces the example's jar with one that has the manual's bean for a restore. */
-    private void mountAnImageThatRestores() throws IOException, InterruptedException {
-        String bean = Runbook.block("java", "runOrRestore")
-                .replace("/var/lib/pando", containers.volume(0).toString());
-        Files.writeString(dir.resolve("Restore.java"), RESTORE_CONFIGURATION.formatted(bean));
-        shell("""
-            set -e
-            PATH=$JAVA_HOME/bin:$PATH
-            cp app/app.jar restore.jar
-            jar --extract --file restore.jar BOOT-INF/lib
-            javac -proc:none -cp 'BOOT-INF/lib/*' -d BOOT-INF/classes Restore.java
-            jar --update --no-compress --file restore.jar BOOT-INF/classes/com/example/Restore.class
-            mv restore.jar app/app.jar
-            """);
     }
 
     private void startControlPlane(String set) throws Exception {

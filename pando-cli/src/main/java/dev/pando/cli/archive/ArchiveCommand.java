@@ -1,8 +1,8 @@
 package dev.pando.cli.archive;
 
 import dev.pando.cli.support.CliContext;
-import java.util.List;
 import dev.pando.cli.support.ParentCommand;
+import java.util.List;
 import picocli.CommandLine.Command;
 
 @Command(

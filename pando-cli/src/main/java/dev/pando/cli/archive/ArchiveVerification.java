@@ -1,23 +1,23 @@
 package dev.pando.cli.archive;
 
-import dev.pando.cli.support.CliContext;
-import java.nio.file.Path;
-import dev.pando.archive.ArchiveStores;
-import dev.pando.cli.support.TerminalText;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.Archive;
+import dev.pando.ArchiveStore;
 import dev.pando.InvalidDataException;
+import dev.pando.archive.ArchiveStores;
+import dev.pando.archive.Piece;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.support.CliContext;
+import dev.pando.cli.support.ExitCode;
+import dev.pando.cli.support.TerminalText;
+import dev.pando.internal.Failures;
+import dev.pando.jdbc.internal.member.ArchiveExport;
 import java.io.IOException;
 import java.nio.file.Files;
-import dev.pando.archive.Piece;
-import java.util.List;
-import dev.pando.jdbc.internal.member.ArchiveExport;
-import java.util.ArrayList;
+import java.nio.file.Path;
 import java.sql.SQLException;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pando.internal.Failures;
-import dev.pando.cli.support.ExitCode;
-import dev.pando.cli.output.Json;
-import dev.pando.ArchiveStore;
-import dev.pando.Archive;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Runs {@code pando verify} for an archive. Stateless. */
 public final class ArchiveVerification {
@@ -31,7 +31,8 @@ public final class ArchiveVerification {
         if (!Files.isDirectory(Path.of(location))) {
             return false;
         }
-        try (ArchiveStore store = ArchiveStores.open(Path.of(location).toAbsolutePath().toString())) {
+        try (ArchiveStore store =
+                ArchiveStores.open(Path.of(location).toAbsolutePath().toString())) {
             return store.list("").stream().map(ArchiveStore.Item::name).anyMatch(Piece::isName);
         } catch (IOException e) {
             return false; // the check of a data directory reports the cause

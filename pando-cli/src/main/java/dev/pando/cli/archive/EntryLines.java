@@ -1,23 +1,23 @@
 package dev.pando.cli.archive;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.Archive;
+import dev.pando.Entry;
+import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.TerminalText;
-import java.util.Optional;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.internal.format.MachineIds;
 import dev.pando.jdbc.internal.store.StagedChunk;
-import dev.pando.sqlite.internal.changes.ChangesJson;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.ArrayList;
-import org.jspecify.annotations.Nullable;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.pando.service.tools.EntryJson;
-import dev.pando.cli.output.Json;
-import dev.pando.Entry;
-import dev.pando.Archive;
+import dev.pando.sqlite.internal.changes.ChangesJson;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prints one line for each archived entry that has changed the application's data, so that an operator can find a
@@ -62,7 +62,9 @@ final class EntryLines {
             environment.out().println(Json.line(node));
         } else {
             announce(point);
-            environment.out().println(point.index() + "  " + Points.date(point) + "  " + TerminalText.escapeControls(text));
+            environment
+                    .out()
+                    .println(point.index() + "  " + Points.date(point) + "  " + TerminalText.escapeControls(text));
         }
         count++;
         if (count % LINES_PER_CHECK == 0) {
@@ -153,7 +155,8 @@ final class EntryLines {
                 .mapToLong(each -> writes.get(each).path("changedRows").asLong())
                 .sum();
         String sql = write.path("sql").asText().strip().replaceAll("\\s*\\R\\s*", " ");
-        String parameters = write.path("parameters").isEmpty() ? "" : " " + shortened(Json.line(write.path("parameters")));
+        String parameters =
+                write.path("parameters").isEmpty() ? "" : " " + shortened(Json.line(write.path("parameters")));
         String repeats = end - first == 1 ? "" : (end - first) + " times, ";
         return Optional.of(sql + parameters + " (" + repeats + rows + (rows == 1 ? " row)" : " rows)"));
     }
@@ -161,7 +164,8 @@ final class EntryLines {
     private static String textOf(Entry entry) {
         ObjectNode node = Json.object();
         dev.pando.http.json.Json.putBytes(node, "payload", entry.payload());
-        String payload = (node.has("payload") ? "" : "base64 ") + node.elements().next();
+        String payload =
+                (node.has("payload") ? "" : "base64 ") + node.elements().next();
         String subject = entry.machine() == 0 ? "" : "state machine " + entry.machine() + ": ";
         return entry.note().orElse(subject + shortened(payload));
     }

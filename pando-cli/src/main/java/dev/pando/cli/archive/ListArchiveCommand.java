@@ -1,22 +1,21 @@
 package dev.pando.cli.archive;
 
+import dev.pando.Archive;
+import dev.pando.cli.options.DurationConverter;
+import dev.pando.cli.output.Json;
+import dev.pando.cli.output.TextTable;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
+import dev.pando.cli.support.ExitCode;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Callable;
-import dev.pando.cli.options.DurationConverter;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Command;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pando.cli.support.ExitCode;
-import dev.pando.cli.output.TextTable;
-import dev.pando.cli.output.Json;
-import dev.pando.Archive;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 @Command(
         name = "list",
@@ -76,7 +75,8 @@ final class ListArchiveCommand implements Callable<Integer> {
         TextTable table = new TextTable(List.of("cluster", "from", "first index", "to", "last index", ""));
         Archive.Span before = null;
         for (Archive.Span span : spans) {
-            boolean isAfterGap = before != null && before.last().cluster().equals(span.first().cluster());
+            boolean isAfterGap = before != null
+                    && before.last().cluster().equals(span.first().cluster());
             table.row(List.of(
                     span.first().briefCluster(),
                     Points.date(span.first()),
@@ -93,9 +93,11 @@ final class ListArchiveCommand implements Callable<Integer> {
         EntryLines lines = new EntryLines(environment, json);
         archive.read(centre, distance, lines::print);
         if (lines.count() == 0) {
-            environment.err().println("The archive has no transaction within " + distance.toSeconds() + " s of "
-                    + centre + ". Widen --within, or check the time's zone. `pando archive list " + location
-                    + "` shows how far the archive reaches.");
+            environment
+                    .err()
+                    .println("The archive has no transaction within " + distance.toSeconds() + " s of "
+                            + centre + ". Widen --within, or check the time's zone. `pando archive list " + location
+                            + "` shows how far the archive reaches.");
         }
     }
 }

@@ -1,16 +1,17 @@
 package dev.pando.cli.archive;
 
-import java.util.Locale;
-import java.time.format.DateTimeFormatter;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.time.ZoneId;
-import dev.pando.cli.output.Json;
 import dev.pando.Archive;
+import dev.pando.cli.output.Json;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 
 /** Prints the points of an archive. Stateless. */
 final class Points {
     /** The commands accept this form again. */
-    private static final DateTimeFormatter DATE = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT);
+    private static final DateTimeFormatter DATE =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT);
 
     private Points() {}
 

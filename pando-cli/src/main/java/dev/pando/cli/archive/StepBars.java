@@ -1,9 +1,9 @@
 package dev.pando.cli.archive;
 
+import dev.pando.Archive;
+import dev.pando.cli.output.Progress;
 import dev.pando.cli.support.CliContext;
 import java.util.concurrent.TimeUnit;
-import dev.pando.cli.output.Progress;
-import dev.pando.Archive;
 
 /** Shows one progress bar for each step of reading an archive. Without a terminal, a long step prints lines. */
 final class StepBars implements Archive.Progress, AutoCloseable {

@@ -1,21 +1,19 @@
 package dev.pando.cli.archive;
 
+import dev.pando.Archive;
+import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
-import java.nio.file.Path;
+import dev.pando.cli.support.ExitCode;
+import dev.pando.jdbc.internal.member.ArchiveExport;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.concurrent.Callable;
-import java.io.UncheckedIOException;
-import dev.pando.jdbc.internal.member.ArchiveExport;
-import dev.pando.internal.service.ShutdownInterrupt;
+import java.nio.file.Path;
 import java.sql.SQLException;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Option;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import dev.pando.cli.support.ExitCode;
-import dev.pando.cli.output.Json;
-import dev.pando.Archive;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** Writes one point of an archive to a new file. */
 abstract class WritePointCommand implements Callable<Integer> {
@@ -58,7 +56,9 @@ abstract class WritePointCommand implements Callable<Integer> {
         long bytes = Files.size(file);
         environment.println(
                 json
-                        ? Json.line(Points.json(written).put("file", file.toString()).put("bytes", bytes))
+                        ? Json.line(Points.json(written)
+                                .put("file", file.toString())
+                                .put("bytes", bytes))
                         : "the point " + Points.text(written) + " was written to " + file + " (" + bytes + " bytes)");
         return ExitCode.OK.code();
     }
@@ -68,7 +68,8 @@ abstract class WritePointCommand implements Callable<Integer> {
                 StepBars progress = new StepBars(environment)) {
             return write(progress);
         } catch (SQLException e) {
-            throw new CommandException(ExitCode.FAILED, "The file " + file + " could not be written: " + e.getMessage(), e);
+            throw new CommandException(
+                    ExitCode.FAILED, "The file " + file + " could not be written: " + e.getMessage(), e);
         }
     }
 

@@ -1,8 +1,8 @@
 package dev.pando.cli.offline;
 
-import dev.pando.cli.archive.ArchiveVerification;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pando.cli.archive.ArchiveVerification;
 import dev.pando.cli.options.OfflineOptions;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.TextTable;
@@ -72,7 +72,8 @@ public final class VerifyCommand implements Callable<Integer> {
         if (Files.notExists(offline.directory())) {
             throw new CommandException(
                     ExitCode.USAGE,
-                    offline.directory() + " does not exist. Specify a member's data directory, a backup file or an archive.");
+                    offline.directory()
+                            + " does not exist. Specify a member's data directory, a backup file or an archive.");
         }
         if (Files.isRegularFile(offline.directory())) {
             return BackupVerification.run(offline.directory(), offline.json, environment.out())

@@ -1,8 +1,8 @@
 package dev.pando.cli.options;
 
+import dev.pando.RaftOptions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
-import dev.pando.RaftOptions;
 import picocli.CommandLine.Option;
 
 /** Options for a member's continuous backup. */

@@ -1,6 +1,5 @@
 package dev.pando.cli.options;
 
-import picocli.CommandLine.ITypeConverter;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CommandException;
@@ -16,13 +15,17 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Options and helpers of the commands that work on a stopped member's data directory. */
 public final class OfflineOptions {
-    @Parameters(paramLabel = "DIR", converter = PathOrUrl.class, description = "The data directory of a stopped member or host.")
+    @Parameters(
+            paramLabel = "DIR",
+            converter = PathOrUrl.class,
+            description = "The data directory of a stopped member or host.")
     private String location = "";
 
     @Option(names = "--json", description = "Print JSON.")
@@ -42,7 +45,9 @@ public final class OfflineOptions {
     static final class PathOrUrl implements ITypeConverter<String> {
         @Override
         public String convert(String text) {
-            return text.contains("://") ? text : new PathConverter().convert(text).toString();
+            return text.contains("://")
+                    ? text
+                    : new PathConverter().convert(text).toString();
         }
     }
 

@@ -54,7 +54,9 @@ final class VitalsReport {
     }
 
     private static String archive(Vitals.Archive archive) {
-        String reach = archive.lastIndex() == 0 ? "no entry is known to be archived" : "up to entry " + known(archive.lastIndex());
+        String reach = archive.lastIndex() == 0
+                ? "no entry is known to be archived"
+                : "up to entry " + known(archive.lastIndex());
         return reach + (archive.lagMs() == 0 ? "; up to date" : "; lag " + duration(archive.lagMs()));
     }
 

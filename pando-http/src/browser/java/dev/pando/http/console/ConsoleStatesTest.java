@@ -1,7 +1,5 @@
 package dev.pando.http.console;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static dev.pando.http.console.FakeMember.member;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -23,6 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How the console shows rare cluster states and untrusted log content. */
 @Tag("browser")

@@ -1,6 +1,5 @@
 package dev.pando.host.runtime;
 
-import dev.pando.runtime.bootstrap.MemberArchive;
 import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
 
 import dev.pando.ClosedException;
@@ -26,6 +25,7 @@ import dev.pando.internal.call.StartWatch;
 import dev.pando.internal.loop.Async;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.runtime.bootstrap.FailoverRehearsal;
+import dev.pando.runtime.bootstrap.MemberArchive;
 import dev.pando.runtime.bootstrap.MemberLauncher;
 import dev.pando.runtime.bootstrap.PeerLauncher;
 import dev.pando.runtime.bootstrap.WitnessChecks;

@@ -1,31 +1,31 @@
 package dev.pando.runtime.archive;
 
-import dev.pando.internal.call.PendingCalls;
-import dev.pando.runtime.metrics.NodeMonitor;
-import dev.pando.core.entry.LogEntry;
-import dev.pando.runtime.snapshot.ExportServer;
-import java.util.concurrent.TimeUnit;
 import dev.pando.AccessStatus;
-import java.io.IOException;
-import dev.pando.archive.ArchiverThreads;
-import dev.pando.core.entry.EntryRun;
-import dev.pando.archive.Piece;
-import dev.pando.archive.EntryDates;
-import org.jspecify.annotations.Nullable;
-import dev.pando.status.PeerReport;
-import dev.pando.runtime.snapshot.BackupRetention;
-import java.util.concurrent.CompletableFuture;
-import dev.pando.runtime.context.NodeResources;
-import java.util.List;
-import dev.pando.runtime.metrics.StatusPoller;
-import dev.pando.archive.ArchivedLog;
-import dev.pando.runtime.context.NodeContext;
-import dev.pando.core.entry.Entries;
-import dev.pando.runtime.env.NodeOptions;
 import dev.pando.ClosedException;
-import dev.pando.internal.Failures;
-import dev.pando.Vitals;
 import dev.pando.Status;
+import dev.pando.Vitals;
+import dev.pando.archive.ArchivedLog;
+import dev.pando.archive.ArchiverThreads;
+import dev.pando.archive.EntryDates;
+import dev.pando.archive.Piece;
+import dev.pando.core.entry.Entries;
+import dev.pando.core.entry.EntryRun;
+import dev.pando.core.entry.LogEntry;
+import dev.pando.internal.Failures;
+import dev.pando.internal.call.PendingCalls;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.context.NodeResources;
+import dev.pando.runtime.env.NodeOptions;
+import dev.pando.runtime.metrics.NodeMonitor;
+import dev.pando.runtime.metrics.StatusPoller;
+import dev.pando.runtime.snapshot.BackupRetention;
+import dev.pando.runtime.snapshot.ExportServer;
+import dev.pando.status.PeerReport;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks how far a member's log is archived, keeps the rest from being compacted, and decides whether this member
@@ -249,7 +249,8 @@ public final class ArchiveProgress implements ArchivedLog {
     }
 
     private void onFailure(Exception failure) {
-        String summary = "This member cannot update the archive " + node.config().options().archive() + ".";
+        String summary = "This member cannot update the archive "
+                + node.config().options().archive() + ".";
         String cause = failure.getClass() == IOException.class ? Failures.messageOf(failure) : failure.toString();
         if (!isFailing) {
             node.log().warn("{} Cause: {}", summary, cause);

@@ -1,15 +1,15 @@
 package dev.pando.runtime.archive;
 
-import java.util.function.LongFunction;
-import java.util.concurrent.CompletableFuture;
-import dev.pando.internal.channel.ClientShare;
-import dev.pando.runtime.snapshot.ExportServer;
-import dev.pando.internal.call.PendingCalls;
-import dev.pando.archive.ArchivedLog;
-import dev.pando.runtime.context.NodeContext;
 import dev.pando.ClosedException;
+import dev.pando.archive.ArchivedLog;
+import dev.pando.internal.call.PendingCalls;
+import dev.pando.internal.channel.ClientShare;
+import dev.pando.runtime.context.NodeContext;
+import dev.pando.runtime.snapshot.ExportServer;
 import dev.pando.transport.Connection;
 import dev.pando.transport.Packet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 
 /** Lets the archiver use the {@link ExportServer} like a client that takes a backup. Thread-safe. */
 final class LocalExport implements ArchivedLog.Export {

@@ -90,7 +90,8 @@ public final class BackupRestorer implements AutoCloseable {
         advance = wanted;
         if (wanted.isRequested() || hasMachines(options)) {
             requireEmptyDirectory();
-            replay = new BackupReplay(ReplaySource.of(ReplaySource.Purpose.RESTORE, source, summary), options, directories);
+            replay = new BackupReplay(
+                    ReplaySource.of(ReplaySource.Purpose.RESTORE, source, summary), options, directories);
             replay.run();
             replay.advanceTo(lastIndex());
         }

@@ -1,36 +1,37 @@
 package dev.pando.runtime.bootstrap;
 
-import dev.pando.archive.ProgressLog;
 import static java.util.Objects.requireNonNull;
-import dev.pando.archive.ArchiveReader;
-import dev.pando.runtime.archive.ArchiveProgress;
-import java.nio.file.Path;
-import dev.pando.archive.RestoreTarget;
-import dev.pando.core.membership.ClusterId;
-import dev.pando.StartException;
-import dev.pando.archive.ArchiverThreads;
-import dev.pando.runtime.local.LocalMember;
-import dev.pando.archive.DownloadedBackup;
-import dev.pando.archive.ArchiveStores;
-import java.util.function.Function;
-import dev.pando.storage.snapshot.LocalFiles;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.ThreadFactory;
-import dev.pando.backup.BackupReader;
-import dev.pando.InvalidDataException;
-import java.util.List;
-import dev.pando.archive.ArchiveStart;
-import java.util.Optional;
-import dev.pando.backup.InitialData;
-import dev.pando.storage.FileDisk;
-import dev.pando.runtime.env.MemberLogger;
-import dev.pando.runtime.env.Cleanup;
-import dev.pando.Member;
-import dev.pando.storage.directory.Identity;
-import dev.pando.runtime.env.NodeOptions;
-import dev.pando.internal.Failures;
-import dev.pando.ArchiveStore;
+
 import dev.pando.Archive;
+import dev.pando.ArchiveStore;
+import dev.pando.InvalidDataException;
+import dev.pando.Member;
+import dev.pando.StartException;
+import dev.pando.archive.ArchiveReader;
+import dev.pando.archive.ArchiveStart;
+import dev.pando.archive.ArchiveStores;
+import dev.pando.archive.ArchiverThreads;
+import dev.pando.archive.DownloadedBackup;
+import dev.pando.archive.ProgressLog;
+import dev.pando.archive.RestoreTarget;
+import dev.pando.backup.BackupReader;
+import dev.pando.backup.InitialData;
+import dev.pando.core.membership.ClusterId;
+import dev.pando.internal.Failures;
+import dev.pando.runtime.archive.ArchiveProgress;
+import dev.pando.runtime.env.Cleanup;
+import dev.pando.runtime.env.MemberLogger;
+import dev.pando.runtime.env.NodeOptions;
+import dev.pando.runtime.local.LocalMember;
+import dev.pando.storage.FileDisk;
+import dev.pando.storage.directory.Identity;
+import dev.pando.storage.snapshot.LocalFiles;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The part of a member's start that concerns its archive. Runs on the thread that starts the member. */
 public final class MemberArchive {
@@ -134,9 +135,8 @@ public final class MemberArchive {
         String source = requireNonNull(location);
         log.info("Restoring the point {} of {} from the archive {}.", point, point.date(), source);
         boolean isOnRealDisk = !options.isEphemeral() && options.disk() instanceof FileDisk;
-        Path scratch = isOnRealDisk
-                ? dataDirectory.resolve(LocalFiles.FOLDER)
-                : Path.of(System.getProperty("java.io.tmpdir"));
+        Path scratch =
+                isOnRealDisk ? dataDirectory.resolve(LocalFiles.FOLDER) : Path.of(System.getProperty("java.io.tmpdir"));
         ArchiveStore store = open(source);
         ArchiveReader reader = new ArchiveReader(store, source);
         DownloadedBackup backup = new DownloadedBackup(reader, point, scratch, new ProgressLog());

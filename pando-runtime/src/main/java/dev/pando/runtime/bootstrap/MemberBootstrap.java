@@ -1,6 +1,5 @@
 package dev.pando.runtime.bootstrap;
 
-import dev.pando.archive.ArchiveStart;
 import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
 
 import dev.pando.InvalidDataException;
@@ -8,6 +7,7 @@ import dev.pando.RaftException;
 import dev.pando.RaftOptions;
 import dev.pando.StartException;
 import dev.pando.access.AccessControl;
+import dev.pando.archive.ArchiveStart;
 import dev.pando.backup.BackupReader;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.PeerList;

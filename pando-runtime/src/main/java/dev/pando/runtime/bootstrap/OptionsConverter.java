@@ -43,10 +43,10 @@ public final class OptionsConverter {
                 options.retainAge(),
                 options.scrubBytesPerSecond(),
                 options.compaction(),
-options.archive(),
-options.archiveInterval(),
-options.archiveRetention(),
-options.restoreTo(),
+                options.archive(),
+                options.archiveInterval(),
+                options.archiveRetention(),
+                options.restoreTo(),
                 options.replaces());
     }
 }

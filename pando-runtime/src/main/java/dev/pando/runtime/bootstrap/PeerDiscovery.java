@@ -1,10 +1,10 @@
 package dev.pando.runtime.bootstrap;
 
-import dev.pando.archive.ArchiveStart;
 import dev.pando.AccessStatus;
 import dev.pando.JoinException;
 import dev.pando.RaftException;
 import dev.pando.StartException;
+import dev.pando.archive.ArchiveStart;
 import dev.pando.core.membership.ClusterId;
 import dev.pando.core.membership.Descent;
 import dev.pando.internal.UnknownAddress;

@@ -1,12 +1,12 @@
 package dev.pando.runtime.bootstrap;
 
-import dev.pando.archive.ArchiveStart;
 import static dev.pando.runtime.bootstrap.OptionsConverter.toNodeOptions;
 
 import dev.pando.InvalidDataException;
 import dev.pando.Member;
 import dev.pando.RaftOptions;
 import dev.pando.StartException;
+import dev.pando.archive.ArchiveStart;
 import dev.pando.backup.InitialData;
 import dev.pando.backup.UsedFiles;
 import dev.pando.internal.Failures;

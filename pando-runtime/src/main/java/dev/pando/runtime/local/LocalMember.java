@@ -1,6 +1,5 @@
 package dev.pando.runtime.local;
 
-import dev.pando.runtime.archive.ArchiveProgress;
 import dev.pando.ClientSession;
 import dev.pando.Compaction;
 import dev.pando.InterruptedOperationException;
@@ -39,6 +38,7 @@ import dev.pando.internal.call.PendingCalls;
 import dev.pando.internal.loop.EventLoop;
 import dev.pando.internal.service.AppliedBarrier;
 import dev.pando.internal.service.SqlPort;
+import dev.pando.runtime.archive.ArchiveProgress;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.MemberLoops;

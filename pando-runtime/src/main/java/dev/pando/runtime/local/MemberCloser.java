@@ -1,6 +1,5 @@
 package dev.pando.runtime.local;
 
-import dev.pando.runtime.archive.ArchiveProgress;
 import dev.pando.InterruptedOperationException;
 import dev.pando.NotDoneException;
 import dev.pando.OutcomeUnknownException;
@@ -9,6 +8,7 @@ import dev.pando.internal.Failures;
 import dev.pando.internal.call.Futures;
 import dev.pando.internal.call.Interrupts;
 import dev.pando.internal.call.PendingCalls;
+import dev.pando.runtime.archive.ArchiveProgress;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.MemberLoops;

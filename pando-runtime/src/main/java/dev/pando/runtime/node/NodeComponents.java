@@ -1,6 +1,5 @@
 package dev.pando.runtime.node;
 
-import dev.pando.runtime.archive.ArchiveProgress;
 import dev.pando.core.Ready;
 import dev.pando.core.membership.MemberId;
 import dev.pando.internal.argument.GroupNames;
@@ -8,6 +7,7 @@ import dev.pando.runtime.append.AcceptedCalls;
 import dev.pando.runtime.append.AppendRouter;
 import dev.pando.runtime.append.EffectSource;
 import dev.pando.runtime.append.MemberSession;
+import dev.pando.runtime.archive.ArchiveProgress;
 import dev.pando.runtime.catalog.ActivationCheck;
 import dev.pando.runtime.catalog.CatalogManager;
 import dev.pando.runtime.catalog.CommandValidator;

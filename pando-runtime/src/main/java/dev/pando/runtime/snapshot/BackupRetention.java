@@ -1,12 +1,12 @@
 package dev.pando.runtime.snapshot;
 
-import org.jspecify.annotations.Nullable;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.transport.Connection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the entries that the archive and backups in progress still need from being compacted. They lose that protection
@@ -72,8 +72,11 @@ public final class BackupRetention {
     /** Ends the holds that must give way. Returns whether a compaction that was limited can now go further. */
     boolean tick(boolean isDiskFull) {
         if (!holds.isEmpty() && limitedAt != Long.MAX_VALUE) {
-            holds.entrySet().removeIf(hold -> mustEnd(
-                    "the backup of " + hold.getKey().remoteAddress() + ", which may fail", hold.getValue(), isDiskFull));
+            holds.entrySet()
+                    .removeIf(hold -> mustEnd(
+                            "the backup of " + hold.getKey().remoteAddress() + ", which may fail",
+                            hold.getValue(),
+                            isDiskFull));
         }
         if (archive != null && archive.index() <= limitedAt && limitedAt != Long.MAX_VALUE) {
             endIfNeeded(archive, isDiskFull);
@@ -107,8 +110,8 @@ public final class BackupRetention {
                         holder,
                         isDiskFull
                                 ? "this member's disk is full or nearly so"
-                                : "it has stalled for " + STALL_MINUTES
-                                        + " minutes, and the log has grown beyond " + maxLogBytes + " bytes");
+                                : "it has stalled for " + STALL_MINUTES + " minutes, and the log has grown beyond "
+                                        + maxLogBytes + " bytes");
         return true;
     }
 

@@ -47,8 +47,8 @@ public class PandoAutoConfiguration {
                 "pando.join-timeout",
                 "pando.append-timeout",
                 "pando.retain-age",
-"pando.archive-interval",
-"pando.archive-retention");
+                "pando.archive-interval",
+                "pando.archive-retention");
         RaftOptions options = new ConfiguredOptions(properties, bundles::getIfUnique).options();
         for (RaftOptionsCustomizer customizer : customizers.orderedStream().toList()) {
             options = customizer.customize(options);

@@ -290,7 +290,8 @@ final class PandoAutoConfigurationTest {
         assertThat(archive).isNotEmptyDirectory();
 
         application()
-                .withPropertyValues("pando.found=true", "pando.restore-to=latest", "pando.archive=s3://KEY:SECRET@bucket")
+                .withPropertyValues(
+                        "pando.found=true", "pando.restore-to=latest", "pando.archive=s3://KEY:SECRET@bucket")
                 .run(context -> assertThat(context)
                         .getFailure()
                         .hasStackTraceContaining("neither credentials nor parameters")

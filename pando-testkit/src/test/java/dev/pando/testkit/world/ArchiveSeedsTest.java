@@ -1,28 +1,29 @@
 package dev.pando.testkit.world;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static dev.pando.testkit.world.SimulatedCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.stream.LongStream;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.Archive;
+import dev.pando.CompactionPolicy;
+import dev.pando.Consistency;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.archive.ArchiveReader;
+import dev.pando.archive.RestoreTarget;
 import dev.pando.archive.Upkeep;
 import dev.pando.runtime.bootstrap.MemberBootstrap;
-import org.junit.jupiter.api.Tag;
+import java.io.IOException;
 import java.util.ArrayList;
-import org.junit.jupiter.params.ParameterizedTest;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import dev.pando.archive.ArchiveReader;
-import java.io.IOException;
-import dev.pando.Raft;
-import dev.pando.archive.RestoreTarget;
-import org.junit.jupiter.api.AfterAll;
-import dev.pando.RaftOptions;
-import org.junit.jupiter.params.provider.MethodSource;
 import java.util.SplittableRandom;
-import dev.pando.CompactionPolicy;
-import java.util.EnumSet;
-import dev.pando.Consistency;
-import static dev.pando.testkit.world.SimulatedCluster.member;
-import dev.pando.Archive;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs writes, leader changes, crashes, partitions, compactions, failing uploads and retention at random. A restore to
@@ -212,10 +213,14 @@ final class ArchiveSeedsTest {
         }
         assertThatThrownBy(() -> archive.find(target)).hasMessageContaining(target.text());
         if (write.index() > spans.getFirst().first().index()) {
-            assertThat(mayHaveGap).as("a cause for the gap at %d in %s", write.index(), spans).isTrue();
+            assertThat(mayHaveGap)
+                    .as("a cause for the gap at %d in %s", write.index(), spans)
+                    .isTrue();
             REACHED.add(Goal.GAP);
         } else {
-            assertThat(cluster.nowMillis() - write.sentMs()).as("the age of a deleted write").isGreaterThan(retentionMs);
+            assertThat(cluster.nowMillis() - write.sentMs())
+                    .as("the age of a deleted write")
+                    .isGreaterThan(retentionMs);
             REACHED.add(Goal.EXPIRED_WRITE);
         }
     }

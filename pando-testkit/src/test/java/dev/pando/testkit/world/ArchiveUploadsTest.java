@@ -1,36 +1,37 @@
 package dev.pando.testkit.world;
 
-import java.util.concurrent.CompletableFuture;
+import static dev.pando.testkit.world.SimulatedCluster.member;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.HexFormat;
-import dev.pando.archive.Upkeep;
-import dev.pando.runtime.bootstrap.MemberBootstrap;
-import org.junit.jupiter.api.Tag;
-import java.util.ArrayList;
-import org.junit.jupiter.api.Test;
-import java.time.Instant;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.io.OutputStream;
-import java.io.InputStream;
-import java.util.List;
-import java.io.IOException;
-import dev.pando.Raft;
-import dev.pando.archive.RestoreTarget;
-import java.time.Duration;
-import java.util.Random;
-import dev.pando.RaftOptions;
-import dev.pando.InvalidDataException;
-import org.junit.jupiter.params.provider.ValueSource;
-import dev.pando.MachineType;
-import dev.pando.CommandContext;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.pando.Archive;
 import dev.pando.Codec;
+import dev.pando.CommandContext;
+import dev.pando.InvalidDataException;
+import dev.pando.MachineType;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
 import dev.pando.StateMachine;
 import dev.pando.Status;
 import dev.pando.Vitals;
-import static dev.pando.testkit.world.SimulatedCluster.member;
-import dev.pando.Archive;
+import dev.pando.archive.RestoreTarget;
+import dev.pando.archive.Upkeep;
+import dev.pando.runtime.bootstrap.MemberBootstrap;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What members upload, keep and report when the archive's store, the leader or the clock misbehaves. */
 @Tag("extended")
@@ -59,8 +60,8 @@ final class ArchiveUploadsTest {
 
     /** Returns the command's index. */
     private long write(String command) {
-        String result = cluster.await(
-                member(cluster.leader()).machine(LineMachine.TYPE).submitAsync(command));
+        String result =
+                cluster.await(member(cluster.leader()).machine(LineMachine.TYPE).submitAsync(command));
         return Long.parseLong(result.split(" ", 2)[0]);
     }
 
@@ -114,7 +115,9 @@ final class ArchiveUploadsTest {
         write("b");
         archivers.round();
         assertThat(store.requests).containsExactly("put");
-        assertThat(cluster.machines()).map(machine -> vitals(machine).archive().lagMs()).containsOnly(0L);
+        assertThat(cluster.machines())
+                .map(machine -> vitals(machine).archive().lagMs())
+                .containsOnly(0L);
     }
 
     @Test
@@ -152,7 +155,8 @@ final class ArchiveUploadsTest {
         store.goDown();
         long lost = writeAndCompact();
         cluster.runFor(11 * MINUTE_MS);
-        assertThat(cluster.machines()).allMatch(machine -> vitals(machine).storage().firstIndex() > lost);
+        assertThat(cluster.machines())
+                .allMatch(machine -> vitals(machine).storage().firstIndex() > lost);
 
         store.comeBack();
         write("after");

@@ -1,28 +1,29 @@
 package dev.pando.testkit.world;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import dev.pando.backup.BackupReader;
-import java.util.ArrayList;
-import dev.pando.runtime.statemachine.offline.ReplaySource;
-import java.io.ByteArrayOutputStream;
-import dev.pando.runtime.statemachine.offline.BackupReplay;
-import dev.pando.runtime.env.InMemoryDisk;
-import java.io.ByteArrayInputStream;
-import java.io.OutputStream;
-import java.util.List;
-import java.io.InputStream;
-import dev.pando.runtime.statemachine.instance.MachineDirectories;
-import dev.pando.archive.ArchiveReader;
-import java.io.IOException;
-import dev.pando.Raft;
-import java.nio.file.Path;
-import dev.pando.runtime.bootstrap.OptionsConverter;
-import dev.pando.RaftOptions;
-import dev.pando.MachineType;
-import dev.pando.CommandContext;
-import dev.pando.Codec;
-import dev.pando.StateMachine;
+
 import dev.pando.Archive;
+import dev.pando.Codec;
+import dev.pando.CommandContext;
+import dev.pando.MachineType;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.StateMachine;
+import dev.pando.archive.ArchiveReader;
+import dev.pando.backup.BackupReader;
+import dev.pando.runtime.bootstrap.OptionsConverter;
+import dev.pando.runtime.env.InMemoryDisk;
+import dev.pando.runtime.statemachine.instance.MachineDirectories;
+import dev.pando.runtime.statemachine.offline.BackupReplay;
+import dev.pando.runtime.statemachine.offline.ReplaySource;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /** A state machine that keeps all its commands, and returns how many it has. */
 final class LineMachine implements StateMachine<String, String> {

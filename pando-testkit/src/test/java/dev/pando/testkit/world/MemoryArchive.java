@@ -1,16 +1,16 @@
 package dev.pando.testkit.world;
 
-import java.util.List;
+import dev.pando.Archive;
+import dev.pando.ArchiveStore;
+import dev.pando.archive.ArchiveReader;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.TreeMap;
-import dev.pando.archive.ArchiveReader;
 import java.nio.file.NoSuchFileException;
-import java.io.ByteArrayInputStream;
 import java.util.ArrayList;
-import java.io.ByteArrayOutputStream;
-import dev.pando.ArchiveStore;
-import dev.pando.Archive;
+import java.util.List;
+import java.util.TreeMap;
 
 /** An archive's store on the heap, whose calls a test can delay or fail. */
 final class MemoryArchive implements ArchiveStore {

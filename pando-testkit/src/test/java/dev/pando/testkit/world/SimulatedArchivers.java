@@ -1,19 +1,19 @@
 package dev.pando.testkit.world;
 
-import java.util.ArrayDeque;
-import java.io.IOException;
-import java.util.IdentityHashMap;
+import dev.pando.ArchiveStore;
 import dev.pando.archive.Archiver;
-import java.util.concurrent.CompletableFuture;
-import java.util.Map;
 import dev.pando.archive.Upkeep;
 import dev.pando.runtime.local.LocalMember;
+import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.function.Function;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import dev.pando.ArchiveStore;
+import java.util.function.Function;
 
 /** Runs the archiver of each simulated member, on the test's thread. Virtual time passes while an archiver waits. */
 final class SimulatedArchivers {

@@ -1,38 +1,39 @@
 package dev.pando.jdbc.internal.member;
 
-import dev.pando.InvalidDataException;
 import static java.util.Objects.requireNonNull;
-import dev.pando.runtime.statemachine.instance.MachineDirectories;
-import dev.pando.runtime.statemachine.offline.ReplaySource;
-import dev.pando.archive.DownloadedBackup;
-import java.util.concurrent.atomic.AtomicReference;
+
+import dev.pando.Archive;
+import dev.pando.ArchiveStore;
+import dev.pando.InvalidDataException;
+import dev.pando.Raft;
 import dev.pando.RaftOptions;
-import org.jspecify.annotations.Nullable;
-import dev.pando.storage.FileDisk;
+import dev.pando.archive.ArchiveReader;
 import dev.pando.archive.ArchiveStores;
+import dev.pando.archive.DownloadedBackup;
+import dev.pando.archive.RestoreTarget;
+import dev.pando.backup.BackupReader;
+import dev.pando.jdbc.internal.store.DriverProvider;
+import dev.pando.jdbc.internal.store.DriverService;
+import dev.pando.jdbc.internal.store.DriverStore;
 import dev.pando.jdbc.internal.store.PlainFiles;
+import dev.pando.jdbc.internal.store.Snapshot;
+import dev.pando.jdbc.internal.store.Snapshots;
+import dev.pando.runtime.bootstrap.OptionsConverter;
+import dev.pando.runtime.statemachine.instance.MachineDirectories;
+import dev.pando.runtime.statemachine.offline.BackupReplay;
+import dev.pando.runtime.statemachine.offline.ReplaySource;
+import dev.pando.sqlite.internal.transactional.Recording;
+import dev.pando.storage.FileDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.ZoneId;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import java.nio.file.Files;
-import java.util.Objects;
-import dev.pando.runtime.bootstrap.OptionsConverter;
-import java.sql.SQLException;
-import dev.pando.Raft;
-import java.nio.file.Path;
-import dev.pando.backup.BackupReader;
-import java.io.IOException;
-import dev.pando.jdbc.internal.store.DriverStore;
-import dev.pando.runtime.statemachine.offline.BackupReplay;
-import dev.pando.jdbc.internal.store.DriverService;
-import dev.pando.archive.ArchiveReader;
-import dev.pando.archive.RestoreTarget;
-import dev.pando.jdbc.internal.store.DriverProvider;
-import dev.pando.sqlite.internal.transactional.Recording;
-import java.time.ZoneId;
-import dev.pando.jdbc.internal.store.Snapshots;
-import dev.pando.jdbc.internal.store.Snapshot;
-import dev.pando.ArchiveStore;
-import dev.pando.Archive;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rebuilds the driver's database at a point of an archive, without a member. It applies the entries as a restore does,

@@ -48,8 +48,11 @@ final class MemberOptions {
             Map.entry("join-timeout", (options, name, value) -> options.joinTimeout(DurationSyntax.parse(value))),
             Map.entry("max-entry-size", (options, name, value) -> options.maxEntryBytes(SizeSyntax.parseInt(value))),
             Map.entry("archive", (options, name, value) -> options.archive(value)),
-            Map.entry("archive-interval", (options, name, value) -> options.archiveInterval(DurationSyntax.parse(value))),
-            Map.entry("archive-retention", (options, name, value) -> options.archiveRetention(DurationSyntax.parse(value))),
+            Map.entry(
+                    "archive-interval", (options, name, value) -> options.archiveInterval(DurationSyntax.parse(value))),
+            Map.entry(
+                    "archive-retention",
+                    (options, name, value) -> options.archiveRetention(DurationSyntax.parse(value))),
             Map.entry("restore-to", (options, name, value) -> options.restoreTo(value)),
             Map.entry("access-file", (options, name, value) -> options.accessFile(Path.of(value))),
             Map.entry("insecure", (options, name, value) -> isOn(name, value) ? options.insecure() : options),

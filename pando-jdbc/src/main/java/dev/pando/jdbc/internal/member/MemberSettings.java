@@ -1,8 +1,7 @@
 package dev.pando.jdbc.internal.member;
 
-import dev.pando.archive.ArchiveStores;
-import java.util.Optional;
 import dev.pando.RaftOptions;
+import dev.pando.archive.ArchiveStores;
 import dev.pando.internal.argument.DurationSyntax;
 import dev.pando.internal.argument.PeerList;
 import dev.pando.internal.argument.SizeSyntax;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Compares the options of a member by what they mean, and not by their spelling. Stateless. */
@@ -61,7 +61,8 @@ final class MemberSettings {
     static Object valueOf(String name, String text) {
         try {
             return switch (name) {
-                case "lease", "election-timeout", "join-timeout", "archive-interval", "archive-retention" -> DurationSyntax.parse(text);
+                case "lease", "election-timeout", "join-timeout", "archive-interval", "archive-retention" ->
+                    DurationSyntax.parse(text);
                 case "max-entry-size" -> SizeSyntax.parseInt(text);
                 case "priority", "max-protocol-level" -> Integer.parseInt(text);
                 case "found", "insecure", "read-replica", "allow-no-policy" -> MemberOptions.isOn(name, text);

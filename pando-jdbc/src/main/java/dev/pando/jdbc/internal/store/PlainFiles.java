@@ -1,6 +1,5 @@
 package dev.pando.jdbc.internal.store;
 
-import java.nio.file.FileSystemException;
 import dev.pando.backup.NewFile;
 import dev.pando.sqlite.internal.connection.Extensions;
 import dev.pando.sqlite.internal.files.DatabaseFiles;
@@ -9,6 +8,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
