@@ -152,7 +152,7 @@ final class OptionsReference {
 
     private static String time(long ms) {
         if (ms != 0 && ms % 60_000 == 0) {
-            return ms / 60_000 + " min";
+            return ms % 86_400_000 == 0 && ms > 0 ? ms / 86_400_000 + " days" : ms / 60_000 + " min";
         }
         return ms != 0 && ms % 1_000 == 0 ? ms / 1_000 + " s" : ms + " ms";
     }
