@@ -25,86 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Archives real members to a directory, and starts clusters from it. A member that closes uploads its last entries. */
+/** Archives real members to a directory, and starts clusters from it. */
 @Tag("real-clock")
 @Tag("extended")
-final class ArchiveTest {
-    @RegisterExtension
-    final ReservedPorts ports = new ReservedPorts();
-
-    @TempDir
-    Path dir;
-
-    private Path archive() {
-        return dir.resolve("archive");
-    }
-
-    private RaftOptions options(String name) {
-        return TestOptions.realClock()
-                .segmentBytes(64 << 10)
-                .dataDir(dir.resolve(name))
-                .archive(archive().toString());
-    }
-
-    /** Starts or resumes a member, appends, and closes it. Returns the last index. */
-    private static long append(RaftOptions options, String... payloads) {
-        try (Member member = options.start(":0")) {
-            long index = 0;
-            for (String payload : payloads) {
-                index = member.log().append(payload.getBytes(UTF_8)).index();
-            }
-            return index;
-        }
-    }
-
-    private static List<String> payloadsOf(Member member) {
-        long last = member.log().append("end".getBytes(UTF_8)).index();
-        List<String> payloads = new ArrayList<>();
-        try (Listener listener = member.log().listen(1)) {
-            for (Entry entry = listener.next(); entry.index() < last; entry = listener.next()) {
-                if (entry.kind() == Entry.Kind.DATA) {
-                    payloads.add(new String(entry.payload(), UTF_8));
-                }
-            }
-        }
-        return payloads;
-    }
-
-    private static List<String> payloadsAfterStart(RaftOptions options) {
-        try (Member member = options.start(":0")) {
-            return payloadsOf(member);
-        }
-    }
-
-    private List<Path> objects(String extension) throws IOException {
-        try (Stream<Path> files = Files.walk(archive())) {
-            return files.filter(file -> file.toString().endsWith(extension))
-                    .sorted()
-                    .toList();
-        }
-    }
-
-    private Path runWith(long index) throws IOException {
-        return objects(".run").stream()
-                .filter(run -> Long.parseLong(run.getFileName().toString().split("-", 3)[1]) >= index)
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private <T> T read(Use<T> use) throws IOException {
-        try (Archive opened = Archive.open(archive().toString())) {
-            return use.apply(opened);
-        }
-    }
-
-    private interface Use<T> {
-        T apply(Archive archive) throws IOException;
-    }
-
-    private List<String> problems() throws IOException {
-        return read(opened -> opened.verify(Archive.Progress.NONE));
-    }
-
+final class ArchiveTest extends ArchiveFixture {
     @Test
     void emptyMemberRefusesToBootstrapBesideAnArchiveUntilItIsToldToRestore() throws IOException {
         append(options("lost"), "a", "b");

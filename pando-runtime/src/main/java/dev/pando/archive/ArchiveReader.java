@@ -149,7 +149,8 @@ public final class ArchiveReader {
             new PieceReader(store, bytes -> {}).readRuns(runs, run -> {
                 for (RunFormat.Dated dated : run.entries()) {
                     long index = dated.entry().index();
-                    if (index > lastIndex.get() && dated.dateMs() >= fromMs && dated.dateMs() <= toMs) {
+                    boolean isWithin = dated.dateMs() >= fromMs && (dated.dateMs() <= toMs || !dated.isExact());
+if (index > lastIndex.get() && isWithin) {
                         lastIndex.set(index);
                         Instant date = Instant.ofEpochMilli(dated.dateMs());
                         consumer.accept(new Archive.Point(history.cluster, index, date), new Entry(dated.entry()));

@@ -23,6 +23,9 @@ public interface ArchivedLog {
      *
      * @param leadersLastIndex the end of the log if the member is the leader; otherwise {@code Long.MAX_VALUE}
      * @param archivedIndex the last index that this member knows to be archived; 0 if it does not know
+     * @param suspectIndex the last index at which a member's state was in doubt, or an operator skipped a command. A
+     *     base from before may have a state that the cluster has since given up. 0 if there is none
+     * @param isSuspect whether that doubt still lasts
      */
     record State(
             ClusterId cluster,
@@ -32,6 +35,8 @@ public interface ArchivedLog {
             long appliedTimeMs,
             long leadersLastIndex,
             long archivedIndex,
+            long suspectIndex,
+            boolean isSuspect,
             boolean isPolicyEnforced,
             long nowNanos) {}
 
@@ -55,5 +60,5 @@ public interface ArchivedLog {
     void onArchived(Piece end);
 
     /** @param failure null if the latest attempt has succeeded */
-    void onOutcome(@Nullable Exception failure);
+    void onOutcome(@Nullable Throwable failure);
 }

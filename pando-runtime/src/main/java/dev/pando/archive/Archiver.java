@@ -1,18 +1,20 @@
 package dev.pando.archive;
 
-import dev.pando.ArchiveStore;
-import dev.pando.core.membership.ClusterId;
-import java.io.IOException;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
+import dev.pando.Member;
+import static java.util.Objects.requireNonNull;
 import org.slf4j.LoggerFactory;
+import dev.pando.core.membership.ClusterId;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.concurrent.CompletableFuture;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.Executor;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import dev.pando.ArchiveStore;
 
 /**
  * Keeps a cluster's history in the archive up to date, one {@link #step} for each interval. It records nothing on the
@@ -21,29 +23,25 @@ import org.slf4j.LoggerFactory;
  * <p>Committed entries are equal on all members, so two members may upload at once without harm.
  */
 public final class Archiver {
-    private static final Logger log = LoggerFactory.getLogger(Archiver.class);
+    private static final Logger log = LoggerFactory.getLogger(Member.class);
 
     /** A listing shows what others have uploaded or deleted. */
     private static final long LISTING_NANOS = TimeUnit.HOURS.toNanos(1);
-
-    /** A base that only shortens restores is large, and can wait. */
-    private static final long BASE_RETRY_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final ArchivedLog member;
     private final ArchiveStore store;
     private final Upkeep upkeep;
     private final Waiter waiter;
-    private final Executor background;
+    private final Bases bases;
 
+    /** The latest listing, with this member's changes since. */
     private History history = new History(ClusterId.UNKNOWN, List.of());
 
-    /** The member's state when it last listed {@link #history} and found it sound; null if it must do that again. */
+    /** The member's state at that listing; null if a new one is needed. */
     private ArchivedLog.@Nullable State listed;
 
-    /** The base that is being uploaded beside the runs, or that has failed. Null if there is none. */
-    private @Nullable CompletableFuture<Piece> optionalBase;
-
-    private long optionalBaseNanos;
+    /** Whether the end of that listing is known to be an entry of this member's log. */
+    private boolean isCompared;
 
     /** Waits for the member. The simulator lets virtual time pass instead of blocking. */
     public interface Waiter {
@@ -56,7 +54,7 @@ public final class Archiver {
         this.store = store;
         this.upkeep = upkeep;
         this.waiter = waiter;
-        this.background = background;
+        this.bases = new Bases(member, store, upkeep, waiter, background);
     }
 
     /** Does what is due, and reports the outcome to the member. */
@@ -81,24 +79,22 @@ public final class Archiver {
                 upload(state, isLast);
             }
             member.onOutcome(null);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) { // an SDK may lack a class, or the heap may be full
             member.onOutcome(e);
-        } catch (OutOfMemoryError e) {
-            member.onOutcome(new IOException("The heap is full.", e));
         }
     }
 
     /** Finds wrong credentials or a directory that is not shared before this member has to upload. */
     private void check(ArchivedLog.State state) throws IOException {
-        if (state.archivedIndex() == 0 || !isListingDue(state)) {
+        if (!isListingDue(state)) {
             return;
         }
         list(state);
         if (newestIndex() < state.archivedIndex()) {
+            listed = null;
             throw new IOException("This member does not find what the leader has uploaded. Give all members the same"
                     + " bucket, or a directory that they share.");
         }
-        listed = state;
     }
 
     private boolean isListingDue(ArchivedLog.State state) {
@@ -110,8 +106,9 @@ public final class Archiver {
     }
 
     private void list(ArchivedLog.State state) throws IOException {
-        listed = null;
         history = History.of(store, state.cluster());
+        listed = state;
+        isCompared = false;
     }
 
     private long newestIndex() {
@@ -123,23 +120,19 @@ public final class Archiver {
         if (isListingDue) {
             list(before);
         }
-        adoptOptionalBase();
         ArchivedLog.State state = isListingDue ? waiter.await(member.state()) : before;
         if (newestIndex() > state.leadersLastIndex()) {
             throw secondHistory(newestIndex());
         }
         if (newestIndex() > state.appliedIndex()) {
-            listed = null; // this member trails the one that has uploaded, and cannot compare the entry yet
-            return;
+            return; // this member trails the one that has uploaded
         }
-        if (isListingDue) {
+        if (!isCompared) {
             closeLastGap(state);
         }
-        boolean isUpToDate = uploadRuns(state, isListingDue);
+        boolean isUpToDate = uploadRuns(state);
         if (!isUpToDate) {
-            uploadRequiredBase(state);
-            listed = isListingDue ? state : listed;
-            uploadRuns(state, /* isListed= */ false);
+            beginChain(state, isLast);
         }
         if (!isLast) {
             tidy(state, isListingDue);
@@ -154,8 +147,7 @@ public final class Archiver {
         }
         try (LogReader reader = new LogReader(member, waiter)) {
             Piece end = chains.get(chains.size() - 2).end();
-            RunUpload runs =
-                    new RunUpload(store, reader, member.dates(), state, end, run -> history = history.with(run));
+            RunUpload runs = new RunUpload(store, reader, member.dates(), state, end, this::add);
             boolean isContinued = runs.continuesArchive();
             if (isContinued) {
                 runs.upload(chains.getLast().base().lastIndex());
@@ -163,27 +155,22 @@ public final class Archiver {
         }
     }
 
-    /**
-     * Continues the current chain. Returns false if only a base can.
-     *
-     * @param isListed whether the history is new to this member, which must then compare it with its log
-     */
-    private boolean uploadRuns(ArchivedLog.State state, boolean isListed) throws IOException {
+    /** Continues the current chain. Returns false if only a base can. */
+    private boolean uploadRuns(ArchivedLog.State state) throws IOException {
         Optional<History.Chain> current = history.current();
         if (current.isEmpty()) {
             return false;
         }
         Piece end = current.get().end();
-        if (end.lastIndex() >= state.appliedIndex() && !isListed) {
+        if (end.lastIndex() >= state.appliedIndex() && isCompared) {
             return true;
         }
         try (LogReader reader = new LogReader(member, waiter)) {
             RunUpload runs = new RunUpload(store, reader, member.dates(), state, end, this::onUploaded);
-            boolean isContinued = runs.continuesArchive();
-            if (!isContinued) {
+            isCompared = runs.continuesArchive();
+            if (!isCompared) {
                 throw secondHistory(end.lastIndex());
             }
-            listed = isListed ? state : listed;
             member.onArchived(end);
             return runs.upload(state.appliedIndex());
         }
@@ -196,63 +183,38 @@ public final class Archiver {
                 + " until you choose another location, or move the folder " + history.cluster + " out of the archive.");
     }
 
-    private void onUploaded(Piece piece) {
+    private void add(Piece piece) {
         history = history.with(piece);
+    }
+
+    private void onUploaded(Piece piece) {
+        add(piece);
         member.onArchived(piece);
     }
 
-    /** Begins a history, or continues one after a gap. The base ends early, so that the later entries have dates. */
-    private void uploadRequiredBase(ArchivedLog.State state) throws IOException {
-        boolean isGap = !history.bases.isEmpty();
-        long minIndex = Math.max(newestIndex(), member.dates().termStartIndex());
-        try (BaseUpload base = BaseUpload.open(member, waiter, state, minIndex)) {
-            Piece uploaded = base.putInto(store);
-            onUploaded(uploaded); // before the export closes, so that the log stays for the next run
-            if (isGap) {
-                log.warn("The archive continues after a gap, with a full copy up to entry {}.", uploaded.lastIndex());
-            }
+    /** Begins a history, or continues one after a gap. */
+    private void beginChain(ArchivedLog.State state, boolean isLast) throws IOException {
+        if (!isLast) {
+            bases.backOff();
         }
+        boolean isGap = !history.bases.isEmpty();
+        bases.uploadRequired(state, newestIndex(), this::onUploaded);
+        if (isGap) {
+            log.warn("The archive continues after a gap, with a full copy up to entry {}.", newestIndex());
+        }
+        uploadRuns(state);
     }
 
     private void tidy(ArchivedLog.State state, boolean isListed) throws IOException {
         if (isListed) {
             deleteAbandonedUploads();
         }
-        boolean mayRetry = state.nowNanos() - optionalBaseNanos >= BASE_RETRY_NANOS;
-        if (optionalBase != null && optionalBase.isCompletedExceptionally() && mayRetry) {
-            optionalBase = null;
-        }
-        History.Chain current = history.current().orElseThrow();
-        if (optionalBase == null && upkeep.isBaseDue(current)) {
-            optionalBaseNanos = state.nowNanos();
-            optionalBase = CompletableFuture.supplyAsync(() -> uploadOptionalBase(state, current.end()), background);
-        }
+        bases.takeOptional(newestIndex())
+                .filter(base -> base.cluster().equals(history.cluster))
+                .ifPresent(this::add);
+        bases.beginOptional(state, history.current().orElseThrow());
         deleteUnneeded(state);
-        if (optionalBase != null && optionalBase.isCompletedExceptionally()) {
-            Throwable cause = optionalBase.exceptionNow();
-            throw new IOException("A new full copy failed, but the entries are archived. " + cause, cause);
-        }
-    }
-
-    private Piece uploadOptionalBase(ArchivedLog.State state, Piece end) {
-        try (BaseUpload base = BaseUpload.open(member, waiter, state, end.lastIndex())) {
-            return base.putInto(store);
-        } catch (IOException e) {
-            throw new CompletionException(e);
-        }
-    }
-
-    /** A base that is ahead of the runs waits for them, or the entries in between would never be uploaded. */
-    private void adoptOptionalBase() {
-        if (optionalBase == null || optionalBase.state() != Future.State.SUCCESS) {
-            return;
-        }
-        Piece base = optionalBase.resultNow();
-        if (base.lastIndex() <= newestIndex()) {
-            boolean isNew = base.cluster().equals(history.cluster) && !history.bases.contains(base);
-            history = isNew ? history.with(base) : history;
-            optionalBase = null;
-        }
+        bases.checkOptional(state.nowNanos());
     }
 
     private void deleteUnneeded(ArchivedLog.State state) throws IOException {
@@ -261,11 +223,10 @@ public final class Archiver {
             return;
         }
         // The bases go first, so that an interruption leaves no chain with a hole.
-        store.delete(unneeded.stream().filter(Piece::isBase).map(Piece::name).toList());
-        store.delete(unneeded.stream()
-                .filter(piece -> !piece.isBase())
-                .map(Piece::name)
-                .toList());
+        Map<Boolean, List<String>> byIsBase = unneeded.stream()
+                .collect(Collectors.partitioningBy(Piece::isBase, Collectors.mapping(Piece::name, Collectors.toList())));
+        store.delete(requireNonNull(byIsBase.get(true)));
+        store.delete(requireNonNull(byIsBase.get(false)));
         history = history.without(unneeded);
     }
 

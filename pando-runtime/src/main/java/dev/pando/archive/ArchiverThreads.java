@@ -1,5 +1,6 @@
 package dev.pando.archive;
 
+import dev.pando.Member;
 import static java.util.Objects.requireNonNull;
 
 import dev.pando.ArchiveStore;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /** Runs a member's {@link Archiver} on the real clock: one thread for the runs, and one for bases. Thread-safe. */
 public final class ArchiverThreads {
-    private static final Logger log = LoggerFactory.getLogger(ArchiverThreads.class);
+    private static final Logger log = LoggerFactory.getLogger(Member.class);
 
     /** With the closing snapshot, this stays within Docker's grace period of 10 s. */
     private static final Duration LAST_UPLOAD_TIMEOUT = Duration.ofSeconds(4);
@@ -35,6 +36,7 @@ public final class ArchiverThreads {
     private final ScheduledThreadPoolExecutor steps;
     private final ExecutorService bases;
     private final Archiver archiver;
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final AtomicBoolean isWakeQueued = new AtomicBoolean();
 
     /** @param store closed by {@link #stop} */
@@ -82,11 +84,13 @@ public final class ArchiverThreads {
     }
 
     /** Uploads the last entries, and waits for that and for the threads' end, even if the caller is interrupted. */
-    public void finish() {
+    public synchronized void finish() {
         if (steps.isShutdown()) {
             return;
         }
-        boolean hasEnded = CompletableFuture.supplyAsync(this::lastStep, steps)
+        CompletableFuture<Boolean> lastUpload = CompletableFuture.supplyAsync(this::lastStep, steps);
+        CompletableFuture<?> unused = stopped.thenRun(() -> lastUpload.complete(true));
+        boolean hasEnded = lastUpload
                 .completeOnTimeout(false, LAST_UPLOAD_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
         if (!hasEnded) {
@@ -113,6 +117,7 @@ public final class ArchiverThreads {
 
     /** Interrupts the threads, and closes the store. Does not wait. */
     public void stop() {
+        stopped.complete(null);
         interrupt();
         try {
             store.close();

@@ -1,5 +1,6 @@
 package dev.pando.archive;
 
+import java.util.function.LongConsumer;
 import dev.pando.ArchiveStore;
 import dev.pando.backup.BackupWriter;
 import dev.pando.core.SnapshotPoint;
@@ -57,20 +58,21 @@ final class BaseUpload implements AutoCloseable {
         return new IOException("The member had to compact entry " + index + " during the upload of a full copy.");
     }
 
-    Piece putInto(ArchiveStore store) throws IOException {
+    /** @param onRead receives the sizes of what is read from the member */
+    Piece putInto(ArchiveStore store, LongConsumer onRead) throws IOException {
         AtomicLong bytes = new AtomicLong();
-        store.put(Piece.base(state.cluster(), last, 0).name(), out -> bytes.set(writeTo(out)));
+        store.put(Piece.base(state.cluster(), last, 0).name(), out -> bytes.set(writeTo(out, onRead)));
         return Piece.base(state.cluster(), last, bytes.get());
     }
 
     /** Returns the number of bytes written. */
-    private long writeTo(OutputStream target) throws IOException {
+    private long writeTo(OutputStream target, LongConsumer onRead) throws IOException {
         QuickGzip gzip = new QuickGzip(target);
         try {
             OutputStream out = new BufferedOutputStream(gzip, BUFFER_BYTES);
-            BackupWriter writer = new BackupWriter(out, state.cluster(), snapshot, reader.snapshotContent());
+            BackupWriter writer = new BackupWriter(out, state.cluster(), snapshot, new CountingStream(reader.snapshotContent(), onRead));
             while (writer.lastIndex() < last.index()) {
-                copyBatch(writer);
+                copyBatch(writer, onRead);
             }
             writer.finish(state.isPolicyEnforced());
             gzip.finish();
@@ -80,13 +82,14 @@ final class BaseUpload implements AutoCloseable {
         }
     }
 
-    private void copyBatch(BackupWriter writer) throws IOException {
+    private void copyBatch(BackupWriter writer, LongConsumer onRead) throws IOException {
         List<LogEntry> entries = reader.entries(writer.lastIndex() + 1, last.index());
         if (entries.isEmpty()) {
             throw compacted(writer.lastIndex() + 1);
         }
         for (LogEntry entry : entries) {
             writer.write(entry);
+            onRead.accept(entry.length());
         }
     }
 

@@ -1,10 +1,9 @@
 package dev.pando.archive;
 
 import static java.util.Objects.requireNonNull;
-
 import dev.pando.core.entry.LogEntry;
-import java.util.Map;
 import java.util.TreeMap;
+import java.util.Map;
 
 /**
  * Dates the entries that a member has applied. Replicated time is not the date, but runs at the same rate within one
@@ -27,25 +26,32 @@ public final class EntryDates {
 
     private long termStartIndex;
 
-    /** @param isExact whether this member was the leader. Otherwise it may have applied the entries much later */
-    private record Offset(long term, long ms, boolean isExact) {}
+    /** How a member has seen the entries of a term, from the least to the most telling. */
+    public enum Seen {
+        /** After the term's end, as after a restart. The entries may be much older than they seem. */
+        LATER,
+        AS_FOLLOWER,
+        AS_LEADER
+    }
 
-    /**
-     * Records that an entry was applied now.
-     *
-     * @param isOwn whether this member leads the entry's term
-     */
-    public synchronized void onApplied(LogEntry entry, long nowMs, boolean isOwn) {
-        Offset seen = new Offset(entry.term(), nowMs - entry.timeMs(), isOwn);
+    private record Offset(long term, long ms, Seen how) {}
+
+    /** Records that an entry, or a snapshot that ends with it, was applied now. */
+    public synchronized void onApplied(long index, long term, long timeMs, long nowMs, Seen how) {
+        Offset current = new Offset(term, nowMs - timeMs, how);
         Map.Entry<Long, Offset> latest = offsets.lastEntry();
-        if (latest == null || latest.getValue().term() != seen.term()) {
-            termStartIndex = entry.index();
-            add(entry.index(), seen);
-        } else if (isOwn && Math.abs(seen.ms() - latest.getValue().ms()) > STEP_MS) {
-            add(entry.index(), seen);
-        } else if (seen.ms() < latest.getValue().ms()) {
-            offsets.put(latest.getKey(), seen);
+        if (latest == null || latest.getValue().term() != term) {
+            termStartIndex = index;
+            add(index, current);
+            return;
         }
+        Offset known = latest.getValue();
+        if (how == Seen.AS_LEADER && Math.abs(current.ms() - known.ms()) > STEP_MS) {
+            add(index, current);
+            return;
+        }
+        Seen best = how.compareTo(known.how()) > 0 ? how : known.how();
+        offsets.put(latest.getKey(), new Offset(term, Math.min(current.ms(), known.ms()), best));
     }
 
     private void add(long index, Offset offset) {
@@ -69,16 +75,16 @@ public final class EntryDates {
      * Dates the entry after one that has a date already. If the member has restarted since they were written, only
      * that date tells when.
      *
-     * @param isSameTerm whether both entries have the same term
+     * @param isAnchor whether the previous entry has the same term, and an exact date
      */
-    synchronized long dateAfter(Piece.Last previous, boolean isSameTerm, LogEntry entry) {
-        long dateMs = dateOf(entry.index(), entry.timeMs());
+    synchronized RunFormat.Dated date(LogEntry entry, Piece.Last previous, boolean isAnchor) {
         Offset offset = offsetAt(entry.index());
-        if (isSameTerm && !(offset.isExact() && offset.term() == entry.term())) {
-            dateMs = previous.dateMs() + entry.timeMs() - previous.timeMs();
-        }
+        Seen how = offset.term() == entry.term() ? offset.how() : Seen.LATER;
+        long dateMs = isAnchor && how != Seen.AS_LEADER
+                ? previous.dateMs() + entry.timeMs() - previous.timeMs()
+                : dateOf(entry.index(), entry.timeMs());
         boolean isSkew = dateMs < previous.dateMs() && previous.dateMs() - dateMs < SKEW_MS;
-        return isSkew ? previous.dateMs() : dateMs;
+        return new RunFormat.Dated(entry, isSkew ? previous.dateMs() : dateMs, isAnchor || how != Seen.LATER);
     }
 
     private Offset offsetAt(long index) {

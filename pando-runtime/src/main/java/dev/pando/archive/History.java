@@ -91,6 +91,7 @@ final class History {
 
     History with(Piece piece) {
         List<Piece> all = new ArrayList<>(pieces());
+        all.remove(piece); // a listing may have shown it already
         all.add(piece);
         return new History(cluster, all);
     }
@@ -101,11 +102,17 @@ final class History {
         return new History(cluster, all);
     }
 
+    /** Returns the oldest base. An interrupted deletion may have left runs before it, which count only without one. */
+    private Piece oldest() {
+        return bases.isEmpty() ? runs.getFirst() : bases.getFirst();
+    }
+
+    long firstIndex() {
+        return oldest().firstIndex();
+    }
+
     long firstDateMs() {
-        return pieces().stream()
-                .min(Comparator.comparingLong(Piece::firstIndex))
-                .orElseThrow()
-                .firstDateMs();
+        return oldest().firstDateMs();
     }
 
     /** Returns the piece with the highest index, whether or not a chain reaches it. */

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * One object of an archive. Its name holds everything that planning needs, so that one listing replaces many reads.
  *
  * @param firstIndex for a base, equal to its last index
- * @param firstDateMs the date of the entry at the first index, since the epoch
+ * @param firstDateMs the date of the entry at the first index, since the epoch; the earliest possible if it is not exact
  * @param last the entry at which the piece ends
  * @param bytes the object's size
  */

@@ -1,5 +1,6 @@
 package dev.pando.archive;
 
+import dev.pando.core.entry.EntryKind;
 import dev.pando.Archive;
 import dev.pando.InvalidDataException;
 import dev.pando.internal.descent.ClusterOrigins;
@@ -46,8 +47,10 @@ final class PointSearch {
         if (found.size() > 1) {
             throw ambiguous(found);
         }
+        requireNoGap(found);
         if (found.isEmpty()) {
-            throw notFound();
+            throw new IllegalArgumentException("The archive " + location + " does not have the point " + target.text()
+                    + ". " + describeSpans(histories) + " For the end of a history, use latest.");
         }
         return found.getFirst();
     }
@@ -56,16 +59,10 @@ final class PointSearch {
     private void addIfLatest(History history, List<Archive.Point> found) {
         Piece newest = history.newest().orElseThrow();
         boolean isSuperseded = histories.stream()
-                .anyMatch(other -> !other.cluster.equals(history.cluster)
-                        && (other.firstDateMs() > newest.last().dateMs() || isRestoredFrom(other, newest)));
+                .anyMatch(other -> !other.cluster.equals(history.cluster) && other.firstDateMs() > newest.last().dateMs());
         if (!isSuperseded) {
             found.add(newest.end());
         }
-    }
-
-    /** Holds whatever the clocks have shown. */
-    private static boolean isRestoredFrom(History successor, Piece end) {
-        return ClusterOrigins.wasRestoredFrom(successor.cluster, end.cluster(), end.lastIndex());
     }
 
     private void addIndex(History history, long index, List<Archive.Point> found) throws IOException {
@@ -108,10 +105,20 @@ final class PointSearch {
             if (dated.entry().index() > before.lastIndex() && dated.dateMs() <= dateMs) {
                 point = pointOf(history, dated);
             }
+            if (!dated.isExact() && dated.dateMs() > dateMs && dated.entry().kind() == EntryKind.DATA) {
+                throw undated(run);
+            }
         }
         if (point != null) {
             found.add(point);
         }
+    }
+
+    private IllegalArgumentException undated(Piece run) {
+        return new IllegalArgumentException("The archive " + location + " cannot tell which of the entries "
+                + run.firstIndex() + " to " + run.lastIndex() + " precede " + target.text() + ", because the members"
+                + " restarted before they could upload them. Choose an index; `pando archive list --around` shows the"
+                + " entries.");
     }
 
     private static Archive.Point pointOf(History history, RunFormat.Dated dated) {
@@ -125,35 +132,41 @@ final class PointSearch {
                 + ". Choose one of " + choices + ".");
     }
 
-    private RuntimeException notFound() {
+    /** A history that has a gap at the target may be the one that was meant, even if another has the point. */
+    private void requireNoGap(List<Archive.Point> found) {
         for (History history : histories) {
-            OptionalLong missing = indexInGap(history);
-            if (missing.isPresent()) {
-                return ArchiveReader.unrestorable(location, target.text(), history, missing.getAsLong(), List.of());
+            boolean hasPoint = found.stream().anyMatch(point -> point.cluster().equals(history.cluster));
+            OptionalLong missing = hasPoint ? OptionalLong.empty() : indexInGap(history);
+            if (missing.isEmpty()) {
+                continue;
             }
+            String problem = ArchiveReader.unrestorable(location, target.text(), history, missing.getAsLong(), List.of())
+                    .getMessage();
+            String other = found.isEmpty() ? "" : " Another cluster has the point, as " + found.getFirst() + ".";
+            throw new InvalidDataException(problem + other);
         }
-        return new IllegalArgumentException("The archive " + location + " does not have the point " + target.text()
-                + ". " + describeSpans(histories) + " For the end of a history, use latest.");
     }
 
-    /** Returns an index that the target needs, if a history goes on beyond the target but has a gap before it. */
+    /** Returns an index that the target needs, if the target is within a history that lacks its point. */
     private OptionalLong indexInGap(History history) {
         Piece newest = history.newest().orElseThrow();
-        for (History.Chain chain : history.chains().reversed()) {
-            Piece end = chain.end();
-            switch (target.position()) {
-                case RestoreTarget.Index(long index)
-                when end.lastIndex() < index && index <= newest.lastIndex() -> {
-                    return OptionalLong.of(index);
-                }
-                case RestoreTarget.Time(long dateMs)
-                when end.last().dateMs() < dateMs && dateMs <= newest.last().dateMs() -> {
-                    return OptionalLong.of(end.lastIndex() + 1);
-                }
-                default -> {}
-            }
-        }
-        return OptionalLong.empty();
+        return switch (target.position()) {
+            case RestoreTarget.Index(long index) when history.firstIndex() <= index && index <= newest.lastIndex() ->
+                OptionalLong.of(index);
+            case RestoreTarget.Time(long dateMs) when history.firstDateMs() <= dateMs && dateMs <= newest.last().dateMs() ->
+                OptionalLong.of(firstIndexAfter(history, dateMs));
+            default -> OptionalLong.empty();
+        };
+    }
+
+    /** Returns the index after the last chain that ends before a date. */
+    private static long firstIndexAfter(History history, long dateMs) {
+        return history.chains().stream()
+                .map(History.Chain::end)
+                .filter(end -> end.last().dateMs() < dateMs)
+                .mapToLong(end -> end.lastIndex() + 1)
+                .max()
+                .orElse(history.firstIndex());
     }
 
     private static String describeSpans(List<History> described) {

@@ -33,7 +33,7 @@ import java.util.zip.GZIPOutputStream;
  *  8  u32      format: 1
  * 12  16 bytes the cluster's id
  * 28  u64      the first entry's index
- * 36  u8       1 if the cluster enforced an access policy
+ * 36  u8       flags: 1 if the cluster enforced an access policy, 2 if the dates are only upper bounds
  * 37           each entry as varints: its kind, its state machine, the differences of its term, time, date and
  *              sequence number from the previous entry's, its session XOR that entry's, and its payload's length.
  *              Its payload follows
@@ -44,6 +44,8 @@ import java.util.zip.GZIPOutputStream;
 final class RunFormat {
     private static final byte[] MAGIC = "PANDORUN".getBytes(StandardCharsets.US_ASCII);
     private static final int FORMAT = 1;
+    private static final int POLICY_ENFORCED = 1;
+    private static final int INEXACT_DATES = 2;
     private static final int HEADER_BYTES = 37;
     private static final int MAX_FIELD_BYTES = 8 * Varint.MAX_BYTES;
 
@@ -57,8 +59,12 @@ final class RunFormat {
 
     private RunFormat() {}
 
-    /** An entry with its date since the epoch. */
-    record Dated(LogEntry entry, long dateMs) {}
+    /**
+     * An entry with its date since the epoch.
+     *
+     * @param isExact false if the entry may have been written at any time since the last exact date
+     */
+    record Dated(LogEntry entry, long dateMs, boolean isExact) {}
 
     /** The content of a run. */
     record Run(List<Dated> entries, boolean isPolicyEnforced) {}
@@ -79,11 +85,14 @@ final class RunFormat {
         private final ByteBuffer numbers = ByteBuffer.allocate(MAX_FIELD_BYTES);
         private final ClusterId cluster;
         private final Dated first;
+        private final long earliestMs;
         private Dated last;
         private Fields previous = Fields.NONE;
         private long recordBytes;
 
-        Writer(ClusterId cluster, boolean isPolicyEnforced, Dated first) throws IOException {
+        /** @param earliestMs the earliest date that the first entry may have */
+        Writer(ClusterId cluster, boolean isPolicyEnforced, Dated first, long earliestMs) throws IOException {
+            this.earliestMs = earliestMs;
             this.cluster = cluster;
             this.first = first;
             this.last = first;
@@ -92,15 +101,17 @@ final class RunFormat {
             header.putLong(cluster.high())
                     .putLong(cluster.low())
                     .putLong(first.entry().index());
-            out.write(header.put((byte) (isPolicyEnforced ? 1 : 0)).array());
+            int flags = (isPolicyEnforced ? POLICY_ENFORCED : 0) | (first.isExact() ? 0 : INEXACT_DATES);
+            out.write(header.put((byte) flags).array());
             add(first);
         }
 
-        /** Returns false if the run is full, or if the clock was set back. A search relies on rising dates. */
+        /** Returns false if the run is full, or if the entry's date does not fit. A search relies on rising dates. */
         boolean accepts(Dated next) {
             return stored.size() < FULL_STORED_BYTES
                     && recordBytes < FULL_RECORD_BYTES
-                    && next.dateMs() >= last.dateMs();
+                    && next.dateMs() >= last.dateMs()
+ && next.isExact() == first.isExact();
         }
 
         @SuppressWarnings("ByteBufferBackingArray") // this class has allocated the buffer
@@ -126,7 +137,7 @@ final class RunFormat {
         Piece putInto(ArchiveStore store) throws IOException {
             out.close();
             Piece.Last end = Piece.Last.of(last.entry(), last.dateMs());
-            Piece run = new Piece(Piece.Kind.RUN, cluster, first.entry().index(), first.dateMs(), end, stored.size());
+            Piece run = new Piece(Piece.Kind.RUN, cluster, first.entry().index(), earliestMs, end, stored.size());
             store.put(run.name(), stored::writeTo);
             return run;
         }
@@ -142,13 +153,13 @@ final class RunFormat {
     static Run decode(Piece piece, byte[] stored) throws IOException {
         ByteBuffer in = ByteBuffer.wrap(decompress(piece, stored));
         try {
-            boolean isPolicyEnforced = readHeader(piece, in);
-            List<Dated> entries = readEntries(piece.firstIndex(), in);
+            int flags = readHeader(piece, in);
+            List<Dated> entries = readEntries(piece.firstIndex(), (flags & INEXACT_DATES) == 0, in);
             LogEntry last = entries.getLast().entry();
             if (last.index() != piece.lastIndex() || !piece.last().matches(last)) {
                 throw BadPieceException.corrupt(piece, "it ends with another entry than its name states");
             }
-            return new Run(entries, isPolicyEnforced);
+            return new Run(entries, (flags & POLICY_ENFORCED) != 0);
         } catch (BufferUnderflowException | IndexOutOfBoundsException | NoSuchElementException e) {
             throw BadPieceException.corrupt(piece, "it is incomplete");
         }
@@ -166,8 +177,8 @@ final class RunFormat {
         }
     }
 
-    /** Returns whether the cluster enforced an access policy. */
-    private static boolean readHeader(Piece piece, ByteBuffer in) throws IOException {
+    /** Returns the flags. */
+    private static int readHeader(Piece piece, ByteBuffer in) throws IOException {
         byte[] magic = new byte[MAGIC.length];
         in.get(magic);
         if (!Arrays.equals(magic, MAGIC)) {
@@ -182,14 +193,14 @@ final class RunFormat {
         if (!cluster.equals(piece.cluster()) || firstIndex != piece.firstIndex()) {
             throw BadPieceException.corrupt(piece, "it holds other entries than its name states");
         }
-        return in.get() != 0;
+        return in.get();
     }
 
     private static IOException tooNew(Piece piece) {
         return new IOException("A newer version of Pando wrote " + piece.name() + ". Use that version.");
     }
 
-    private static List<Dated> readEntries(long firstIndex, ByteBuffer in) throws IOException {
+    private static List<Dated> readEntries(long firstIndex, boolean areDatesExact, ByteBuffer in) throws IOException {
         List<Dated> entries = new ArrayList<>();
         Fields previous = Fields.NONE;
         while (in.hasRemaining()) {
@@ -211,7 +222,7 @@ final class RunFormat {
             Proposal proposal =
                     new Proposal(EntryKind.ofCode(kind), fields.session(), fields.sequence(), machine, payload);
             LogEntry entry = LogEntry.encode(GROUP, index, fields.term(), fields.timeMs(), proposal);
-            entries.add(new Dated(entry, fields.dateMs()));
+            entries.add(new Dated(entry, fields.dateMs(), areDatesExact));
             previous = fields;
         }
         return entries;

@@ -18,8 +18,10 @@ final class RunUpload {
     /** The last entry that is archived or in the open run. */
     private Piece.Last previous;
 
-    /** That entry's term; 0 if it is not known. */
-    private long previousTerm;
+    /** That entry's term; 0 if it is not known, or if that entry's date is not exact. */
+    private long anchorTerm;
+
+    private long lastExactDateMs;
 
     private RunFormat.@Nullable Writer run;
 
@@ -35,6 +37,7 @@ final class RunUpload {
         this.dates = dates;
         this.state = state;
         this.previous = end.last();
+        this.lastExactDateMs = previous.dateMs();
         this.onUploaded = onUploaded;
     }
 
@@ -48,7 +51,7 @@ final class RunUpload {
         if (found.isEmpty()) {
             return true;
         }
-        previousTerm = found.getFirst().term();
+        anchorTerm = found.getFirst().term();
         return previous.matches(found.getFirst());
     }
 
@@ -74,16 +77,16 @@ final class RunUpload {
     }
 
     private void add(LogEntry entry) throws IOException {
-        long dateMs = dates.dateAfter(previous, entry.term() == previousTerm, entry);
-        RunFormat.Dated dated = new RunFormat.Dated(entry, dateMs);
+        RunFormat.Dated dated = dates.date(entry, previous, entry.term() == anchorTerm);
+        lastExactDateMs = dated.isExact() ? dated.dateMs() : Math.min(lastExactDateMs, dated.dateMs());
         if (run != null && run.accepts(dated)) {
             run.add(dated);
         } else {
             endRun();
-            run = new RunFormat.Writer(state.cluster(), state.isPolicyEnforced(), dated);
+            run = new RunFormat.Writer(state.cluster(), state.isPolicyEnforced(), dated, lastExactDateMs);
         }
-        previous = Piece.Last.of(entry, dateMs);
-        previousTerm = entry.term();
+        previous = Piece.Last.of(entry, dated.dateMs());
+        anchorTerm = dated.isExact() ? entry.term() : 0;
     }
 
     private void endRun() throws IOException {

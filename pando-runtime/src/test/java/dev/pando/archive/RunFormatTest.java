@@ -35,7 +35,7 @@ final class RunFormatTest {
     Path dir;
 
     private static RunFormat.Dated dated(long index, long term, long timeMs, Proposal proposal) {
-        return new RunFormat.Dated(LogEntry.encode(0, index, term, timeMs, proposal), 1_800_000_000_000L + timeMs);
+        return new RunFormat.Dated(LogEntry.encode(0, index, term, timeMs, proposal), 1_800_000_000_000L + timeMs, true);
     }
 
     private static Piece goldenPiece() {
@@ -45,7 +45,7 @@ final class RunFormatTest {
     @Test
     void writtenRunHasTheStoredNameAndTheSameEntries() throws IOException {
         Piece piece;
-        try (RunFormat.Writer writer = new RunFormat.Writer(CLUSTER, true, ENTRIES.get(0))) {
+        try (RunFormat.Writer writer = new RunFormat.Writer(CLUSTER, true, ENTRIES.get(0), ENTRIES.get(0).dateMs())) {
             writer.add(ENTRIES.get(1));
             writer.add(ENTRIES.get(2));
             piece = writer.putInto(new DirectoryStore(dir));

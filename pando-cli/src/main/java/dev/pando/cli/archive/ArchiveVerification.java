@@ -1,5 +1,6 @@
 package dev.pando.cli.archive;
 
+import java.util.Comparator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Archive;
 import dev.pando.ArchiveStore;
@@ -48,7 +49,7 @@ public final class ArchiveVerification {
             problems = new ArrayList<>(archive.verify(progress));
             spans = archive.spans();
             if (problems.isEmpty()) {
-                rebuilt = rebuild(location, spans.getLast().last(), progress, problems);
+                rebuilt = rebuild(location, newestOf(spans), progress, problems);
             }
         }
         if (json) {
@@ -57,6 +58,10 @@ public final class ArchiveVerification {
             printText(environment, spans, rebuilt, problems);
         }
         return problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    private static Archive.Point newestOf(List<Archive.Span> spans) {
+        return spans.stream().map(Archive.Span::last).max(Comparator.comparing(Archive.Point::date)).orElseThrow();
     }
 
     /** Returns a sentence about the driver's database, or an empty text if there is none or it has a problem. */

@@ -1,5 +1,8 @@
 package dev.pando.runtime.archive;
 
+import dev.pando.storage.store.SnapshotStore;
+import dev.pando.core.SnapshotPoint;
+import dev.pando.internal.format.OperatorEntries;
 import dev.pando.AccessStatus;
 import dev.pando.ClosedException;
 import dev.pando.Status;
@@ -42,6 +45,7 @@ public final class ArchiveProgress implements ArchivedLog {
     private final StatusPoller poller;
     private final ExportServer exports;
     private final BackupRetention retention;
+    private final Doubts doubts;
     private final EntryDates dates = new EntryDates();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final PendingCalls untilStop = PendingCalls.until(stopped);
@@ -63,6 +67,12 @@ public final class ArchiveProgress implements ArchivedLog {
     /** When the latest base was finished. A long upload leaves a lag, which is no sign of a failure. */
     private long baseNanos;
 
+    /** See {@link State#suspectIndex}. */
+    private long suspectIndex;
+
+    /** The index of the latest request to skip an entry or postpone a deadline; 0 if there is none. */
+    private long skipIndex;
+
     private long leaderReportedNanos;
     private Duty duty = Duty.NONE;
     private boolean isFailing;
@@ -70,13 +80,24 @@ public final class ArchiveProgress implements ArchivedLog {
     private volatile boolean isClosing;
     private volatile @Nullable ArchiverThreads threads;
 
+    /** Tells whether a snapshot may have a state that the cluster will give up. */
+    public interface Doubts {
+        /** Returns whether any member's results are in dispute, or this member is about to replace its state. */
+        boolean areRaised();
+
+        /** Returns whether the state machines have processed an index. */
+        boolean hasProcessed(long index);
+    }
+
     public ArchiveProgress(
             NodeContext node,
             NodeResources resources,
             NodeMonitor monitor,
             StatusPoller poller,
             ExportServer exports,
-            BackupRetention retention) {
+            BackupRetention retention,
+            Doubts doubts) {
+        this.doubts = doubts;
         this.node = node;
         this.resources = resources;
         this.monitor = monitor;
@@ -112,17 +133,53 @@ public final class ArchiveProgress implements ArchivedLog {
     public void applied(List<LogEntry> entries) {
         long nowMs = resources.environment().wallClockMs(node.loop());
         for (EntryRun run : Entries.runsOf(entries)) {
-            dates.onApplied(run.first(), nowMs, node.isLeader() && run.first().term() == node.term());
+            LogEntry first = run.first();
+            dates.onApplied(first.index(), first.term(), first.timeMs(), nowMs, howSeen(first.term()));
+            if (first.machine() == OperatorEntries.MACHINE && OperatorEntries.targetIndex(first.payloadBuffer()) != 0) {
+                skipIndex = first.index() + run.size() - 1;
+                suspectIndex = skipIndex;
+            }
         }
+        onApplied(entries.getLast().index(), entries.getLast().timeMs());
+    }
+
+    private EntryDates.Seen howSeen(long term) {
+        if (term != node.term() || node.core().leader() == null) {
+            return EntryDates.Seen.LATER;
+        }
+        return node.isLeader() ? EntryDates.Seen.AS_LEADER : EntryDates.Seen.AS_FOLLOWER;
+    }
+
+    private void onApplied(long index, long timeMs) {
         appliedNanos = node.loop().nanoTime();
         if (appliedIndex <= archivedIndex) {
             behindSinceNanos = appliedNanos;
         }
-        appliedIndex = entries.getLast().index();
-        appliedTimeMs = entries.getLast().timeMs();
+        appliedIndex = index;
+        appliedTimeMs = timeMs;
+    }
+
+    /** A member that has started from its snapshot, or has received one, has applied no entry for it. */
+    private void followSnapshot() {
+        SnapshotStore.Snapshot snapshot =
+                node.appliedIndex() > appliedIndex ? resources.store().snapshots().current() : null;
+        if (snapshot == null || snapshot.point().index() != node.appliedIndex()) {
+            return;
+        }
+        SnapshotPoint point = snapshot.point();
+        long nowMs = resources.environment().wallClockMs(node.loop());
+        dates.onApplied(point.index(), point.term(), point.timeMs(), nowMs, EntryDates.Seen.LATER);
+        onApplied(point.index(), point.timeMs());
     }
 
     public void tick() {
+        followSnapshot();
+        if (doubts.areRaised()) {
+            suspectIndex = appliedIndex;
+        }
+        suspectIndex = poller.recentReports()
+                .mapToLong(report -> report.get(PeerReport.REPLACED_INDEX))
+                .reduce(suspectIndex, Math::max);
         PeerReport leader = poller.ofLeader();
         boolean doesLeaderArchive = leader != null && leader.has(PeerReport.ARCHIVED_INDEX);
         if (doesLeaderArchive || node.isLeader()) {
@@ -138,9 +195,19 @@ public final class ArchiveProgress implements ArchivedLog {
             attached.wake();
         }
         publish();
-        if (node.config().options().machines().isEmpty()) { // otherwise the disk's budget makes the member compact
+        // With state machines, the disk's budget makes the member compact in time.
+        if (node.config().options().machines().isEmpty() && isOverdue()) {
             retention.yieldDiskSpace(resources.diskBudget()::measureFreeSpace);
         }
+    }
+
+    private boolean isOverdue() {
+        long intervalNanos = node.config().options().archiveInterval().toNanos();
+        return isFailing || lagNanos() > 2 * intervalNanos;
+    }
+
+    private long lagNanos() {
+        return appliedIndex > archivedIndex ? node.loop().nanoTime() - behindSinceNanos : 0;
     }
 
     private Duty chooseDuty(boolean doesLeaderArchive) {
@@ -168,7 +235,7 @@ public final class ArchiveProgress implements ArchivedLog {
 
     private void publish() {
         long nowNanos = node.loop().nanoTime();
-        long lagNanos = appliedIndex > archivedIndex ? nowNanos - behindSinceNanos : 0;
+        long lagNanos = lagNanos();
         monitor.metrics().setArchive(new Vitals.Archive(archivedIndex, TimeUnit.NANOSECONDS.toMillis(lagNanos)));
         long stalledNanos = Math.min(lagNanos, nowNanos - baseNanos);
         // The archiver compares the last archived entry with the log, so that one stays too.
@@ -204,6 +271,8 @@ public final class ArchiveProgress implements ArchivedLog {
                 appliedTimeMs,
                 node.isLeader() ? node.core().lastIndex() : Long.MAX_VALUE,
                 archivedIndex,
+                suspectIndex,
+                doubts.areRaised() || !doubts.hasProcessed(skipIndex),
                 isPolicyEnforced,
                 node.loop().nanoTime());
     }
@@ -230,7 +299,7 @@ public final class ArchiveProgress implements ArchivedLog {
     }
 
     @Override
-    public void onOutcome(@Nullable Exception failure) {
+    public void onOutcome(@Nullable Throwable failure) {
         node.executeUnlessStopped(() -> {
             if (failure == null) {
                 onSuccess();
@@ -248,7 +317,7 @@ public final class ArchiveProgress implements ArchivedLog {
         monitor.failures().clear(Status.Failure.Kind.ARCHIVE);
     }
 
-    private void onFailure(Exception failure) {
+    private void onFailure(Throwable failure) {
         String summary = "This member cannot update the archive "
                 + node.config().options().archive() + ".";
         String cause = failure.getClass() == IOException.class ? Failures.messageOf(failure) : failure.toString();

@@ -118,7 +118,7 @@ public final class MemberArchive {
 
     /** @throws InvalidDataException if the member has data, but its cluster did not start from the wanted point */
     void checkStored(Identity identity, Path directory) {
-        if (!ArchiveStart.isBinding(target)) {
+        if (!ArchiveStart.isBinding(target) || identity.cluster().equals(ClusterId.UNKNOWN)) { // has not joined yet
             return;
         }
         List<ClusterId> predecessors = identity.ancestry().descent().predecessors();

@@ -307,7 +307,7 @@ public final class NodeComponents {
         exports = new ExportServer(
                 node, resources, repairCoordinator, dispatcher, compactor.backups(), backupSnapshot::take);
         archive = ArchiveProgress.isNeeded(config.options())
-                ? new ArchiveProgress(node, resources, monitor, poller, exports, compactor.backups())
+                ? new ArchiveProgress(node, resources, monitor, poller, exports, compactor.backups(), new StateDoubts())
                 : null;
         packetRouter = new PacketRouter(node, resources, this);
         stateChanges = new StateChangeNotifier(node, this, resources.environment());
@@ -382,6 +382,19 @@ public final class NodeComponents {
     /** Followers with faster disks can commit an entry before the leader's own write ends. */
     private long syncNanos() {
         return Math.min(writer.latestWriteNanos(), monitor.commitTimes().latestNanos());
+    }
+
+    private final class StateDoubts implements ArchiveProgress.Doubts {
+        @Override
+        public boolean areRaised() {
+            boolean isReplacing = machines != null && (machines.isSnapshotWrong() || machines.neededSnapshotIndex() > 0);
+            return alarm.isRaised() || isReplacing;
+        }
+
+        @Override
+        public boolean hasProcessed(long index) {
+            return machines == null || machines.appliedIndex() >= index;
+        }
     }
 
     private final class WindDownOwner implements CallWindDown.Owner {

@@ -174,8 +174,9 @@ final class ArchiveSeedsTest {
     private void settle() {
         store.comeBack();
         cluster.runFor(40_000); // longer than any call's timeout
-        archivers.round();
-        archivers.round();
+        for (int round = 0; round < 6; round++) { // a base that has failed is not repeated at once
+            archivers.round();
+        }
         noteSnapshots();
     }
 

@@ -189,6 +189,9 @@ final class ArchiveUploadsTest {
                     : member(machine).machine(Sink.TYPE).submitAsync(payload);
             cluster.await(write);
             cluster.runFor(50);
+            if (i % 100 == 0) {
+                archivers.step(machine);
+            }
             mostUsed = Math.max(mostUsed, machine.disk().used());
         }
 

@@ -1,0 +1,88 @@
+package dev.pando;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import java.nio.file.Files;
+import java.util.stream.Stream;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.nio.file.Path;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+
+/** Which history a restore chooses, and what a start does with {@code restoreTo} after an earlier one has failed. */
+@Tag("real-clock")
+@Tag("extended")
+final class ArchiveChoiceTest extends ArchiveFixture {
+    private void deleteRunWith(Archive.Point ofHistory, long index) throws IOException {
+        try (Stream<Path> files = Files.list(archive().resolve(ofHistory.cluster().toString()))) {
+            Files.delete(files.filter(file -> file.toString().endsWith(".run"))
+                    .filter(run -> Long.parseLong(run.getFileName().toString().split("-", 3)[1]) >= index)
+                    .sorted()
+                    .findFirst()
+                    .orElseThrow());
+        }
+    }
+
+    @Test
+    void missingRunDoesNotSelectTheAbandonedHistory() throws IOException {
+        long good = append(options("old"), "good");
+        for (int i = 0; i < 5; i++) {
+            append(options("old"), "mistake");
+        }
+        append(options("new").restoreTo(Long.toString(good)), "x");
+        long wanted = append(options("new"), "y");
+        append(options("new"), "z");
+        deleteRunWith(read(Archive::spans).getLast().last(), wanted);
+
+        assertThatThrownBy(() -> payloadsAfterStart(options("newer").restoreTo(Long.toString(wanted))))
+.isInstanceOf(StartException.class)
+.hasMessageContainingAll("are missing", "Another cluster has the point");
+    }
+
+    @Test
+    void missingRunDoesNotSelectTheTrialsTime() throws IOException {
+        append(options("production"), "a");
+        append(options("trial").restoreTo("latest"), "trial");
+        long before = append(options("production"), "b");
+        Instant wanted = Instant.now();
+        append(options("production"), "c");
+        append(options("trial"), "trial");
+        deleteRunWith(read(Archive::spans).getFirst().last(), before);
+
+        assertThatThrownBy(() -> payloadsAfterStart(options("new").restoreTo(wanted.toString())))
+.isInstanceOf(StartException.class)
+.hasMessageContainingAll("are missing", "Another cluster has the point");
+    }
+
+    @Test
+    void memberWhoseJoinHadNotBegunJoinsTheRestoredCluster() {
+        String point = Long.toString(append(options("old"), "good"));
+        String address = ports.address();
+        RaftOptions joiner = options("joiner").restoreTo(point);
+        assertThatThrownBy(() -> joiner.joinTimeout(Duration.ofSeconds(1)).join(":0", address))
+                .isInstanceOf(JoinException.class);
+
+        try (Member _ = options("new").restoreTo(point).start(address);
+                Member second = joiner.join(":0", address)) {
+            assertThat(second.status().lastIndex()).isPositive();
+        }
+    }
+
+    @Test
+    void secondOfTwoRacingClosersReportsNoLostEntries() throws ReflectiveOperationException {
+        try (CapturedLog log = new CapturedLog()) {
+            for (int i = 0; i < 3; i++) {
+                Member member = options("member").start(":0");
+                member.log().append(new byte[1]);
+                Stream.generate(() -> CompletableFuture.runAsync(member::close, Thread::startVirtualThread))
+                        .limit(2)
+                        .toList()
+                        .forEach(CompletableFuture::join);
+            }
+            assertThat(log.lines()).noneMatch(line -> line.contains("did not take the last entries"));
+        }
+    }
+}
