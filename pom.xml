@@ -32,6 +32,7 @@
     <module>pando-campaigns</module>
     <module>pando-recipes</module>
     <module>pando-rocksdb</module>
+    <module>pando-s3</module>
     <module>pando-service</module>
     <module>pando-sqlite</module>
     <module>pando-jdbc</module>
@@ -69,6 +70,7 @@
     <progressbar.version>0.10.2</progressbar.version>
     <micrometer.version>1.18.1</micrometer.version>
     <rocksdb.version>11.14.0</rocksdb.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <sqlite.version>3.55.0.0</sqlite.version>
     <jline.version>4.7.1</jline.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -184,6 +186,11 @@
       <dependency>
         <groupId>dev.pando</groupId>
         <artifactId>pando-rocksdb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pando</groupId>
+        <artifactId>pando-s3</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -41,6 +41,14 @@ has_mkdocs() {
   has_command mkdocs mkdocs
 }
 
+# Adds conda-forge's SeaweedFS to the end of the PATH, unless its program is there already.
+has_seaweedfs() {
+  if ! command -v weed >/dev/null; then
+    conda_install seaweedfs 4.18 || return 1
+    PATH=$PATH:$(conda_prefix seaweedfs)/bin
+  fi
+}
+
 has_namespaces() {
   [[ $(id -u) == 0 ]] && has_command iproute2 ip && unshare --net --mount true
 }
@@ -57,6 +65,7 @@ has_tool() {
     locales) [[ -f /usr/share/i18n/locales/tr_TR ]] || has_command locales locale-gen ;;
     mkdocs) has_mkdocs ;;
     mvn) command -v mvn >/dev/null ;; # Debian's is too old
+    seaweedfs) has_seaweedfs ;;
     systemd-analyze) has_command systemd systemd-analyze ;;
     namespaces) has_namespaces ;;
     wine) has_command wine64 /usr/lib/wine/wine64 ;;
@@ -75,6 +84,7 @@ remedy() {
     kubernetes) echo "install micromamba" ;;
     mvn) echo "install Maven 3.10 or later" ;;
     namespaces) echo "run as root on Linux, with unshare and ip" ;;
+    seaweedfs) echo "install micromamba, or put the program weed of SeaweedFS on the PATH" ;;
     wine) echo "install Debian's package wine64" ;;
     *) echo "install it" ;;
   esac

@@ -60,6 +60,11 @@
       </dependency>
       <dependency>
         <groupId>dev.pando</groupId>
+        <artifactId>pando-s3</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pando</groupId>
         <artifactId>pando-service</artifactId>
         <version>${project.version}</version>
       </dependency>

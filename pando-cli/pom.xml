@@ -50,6 +50,11 @@
       <artifactId>pando-micrometer</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.pando</groupId>
+      <artifactId>pando-s3</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>

@@ -144,6 +144,15 @@
                     <exclude>META-INF/NOTICE</exclude>
                   </excludes>
                 </filter>
+                <!-- Every jar of the AWS SDK has the Apache License and the same notice, which is among pando-cli's
+                     resources. Its copy of Jackson has the same licences as Jackson. -->
+                <filter>
+                  <artifact>software.amazon.awssdk:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/*LICENSE*</exclude>
+                    <exclude>META-INF/NOTICE*</exclude>
+                  </excludes>
+                </filter>
                 <!-- Bouncy Castle only encodes certificates; its provider and algorithms would add 7 MB. Its licence is
                      among pando-cli's resources. -->
                 <filter>

@@ -57,6 +57,11 @@
     </dependency>
     <dependency>
       <groupId>dev.pando</groupId>
+      <artifactId>pando-s3</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
       <artifactId>pando-service</artifactId>
       <scope>test</scope>
     </dependency>

@@ -23,17 +23,18 @@ final class LicencesTest {
     private static final String MIT = "Permission is hereby granted";
 
     /** For each library that is not under the Apache License, the phrases that one file must contain. */
-    private static final Map<String, List<String>> TEXTS = Map.of(
-            "ch.qos.logback", List.of("Eclipse Public License - v 2.0", "Grant of Rights"),
-            "de.siegmar", List.of("Oliver Siegmar", MIT),
-            "me.tongfei", List.of("Tongfei Chen", MIT),
-            "org.bouncycastle", List.of("Legion of the Bouncy Castle", MIT),
-            "org.hdrhistogram", List.of("Gil Tene", BSD),
-            "org.jline", List.of("JLine", BSD),
-            "org.latencyutils", List.of(), // public domain
-            "org.slf4j", List.of("QOS.ch", MIT),
-            "Protocol Buffers", List.of("Google Inc.", BSD),
-            "uPlot", List.of("Leon Sorokin", MIT));
+    private static final Map<String, List<String>> TEXTS = Map.ofEntries(
+            Map.entry("ch.qos.logback", List.of("Eclipse Public License - v 2.0", "Grant of Rights")),
+            Map.entry("de.siegmar", List.of("Oliver Siegmar", MIT)),
+            Map.entry("me.tongfei", List.of("Tongfei Chen", MIT)),
+            Map.entry("org.bouncycastle", List.of("Legion of the Bouncy Castle", MIT)),
+            Map.entry("org.hdrhistogram", List.of("Gil Tene", BSD)),
+            Map.entry("org.jline", List.of("JLine", BSD)),
+            Map.entry("org.latencyutils", List.of()), // public domain
+            Map.entry("org.reactivestreams", List.of()), // MIT-0 needs no notice
+            Map.entry("org.slf4j", List.of("QOS.ch", MIT)),
+            Map.entry("Protocol Buffers", List.of("Google Inc.", BSD)),
+            Map.entry("uPlot", List.of("Leon Sorokin", MIT)));
 
     @Test
     void eachBundledLibraryHasItsText(@TempDir Path dir) throws Exception {
