@@ -1,5 +1,6 @@
 package dev.pando.micrometer;
 
+import java.io.IOException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
@@ -97,6 +98,25 @@ final class PandoMetricsTest {
                             "mismatch=0.0",
                             "outbox=0.0",
                             "archive=0.0");
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void archiveThatCannotBeWrittenShowsAsLag(@TempDir Path dir) throws IOException {
+        MeterRegistry registry = new SimpleMeterRegistry();
+        RaftOptions options = Raft.options().electionTimeout(RealClock.ELECTION_TIMEOUT).dataDir(dir.resolve("data"));
+        options.start(":0").close();
+        Path notADirectory = Files.createFile(dir.resolve("archive"));
+
+        try (Member member = options.archive(notADirectory.toString()).start(":0")) {
+            new PandoMetrics(member).bindTo(registry);
+            long startNanos = System.nanoTime();
+            while (member.status().vitals().archive().lagMs() < 600 && System.nanoTime() - startNanos < RealClock.TIMEOUT.toNanos()) {
+                member.log().append(new byte[1]);
+            }
+
+            assertThat(registry.get("pando.archive.lag").timeGauge().value(TimeUnit.MILLISECONDS)).isGreaterThanOrEqualTo(600);
         }
     }
 

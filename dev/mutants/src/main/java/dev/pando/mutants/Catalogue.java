@@ -25,6 +25,7 @@ final class Catalogue {
                     FormatMutants.ALL,
                     SnapshotMutants.ALL,
                     BackupMutants.ALL,
+                    ArchiveMutants.ALL,
                     RetentionMutants.ALL,
                     MachineMutants.ALL,
                     EffectMutants.ALL,
