@@ -44,6 +44,10 @@
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-jdbc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pando</groupId>
+      <artifactId>pando-s3</artifactId>
       <scope>runtime</scope>
     </dependency>
     <dependency>
@@ -60,7 +64,7 @@
     <dependency>
       <groupId>dev.pando</groupId>
       <artifactId>pando-test-support</artifactId>
-      <scope>test</scope>
+      <scope>compile</scope>
     </dependency>
   </dependencies>
 

@@ -7,16 +7,20 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import javax.sql.DataSource;
 
-/** The JDBC code that runs on both PostgreSQL and Pando. Each call borrows a connection from a pool. Thread-safe. */
-record Payments(DataSource pool) {
-    static final int ACCOUNTS = 100;
+/** The JDBC code that runs on Pando and on its rivals. Each call borrows a connection from a pool. Thread-safe. */
+public record Payments(DataSource pool) {
+    public static final int ACCOUNTS = 100;
 
     private static final int LEDGER_ROWS = 1_000_000;
     private static final int FETCH_SIZE = 10_000;
     private static final String BALANCE = "SELECT balance FROM accounts WHERE id = ?";
 
-    /** @param keyType the type of a key that the database generates */
-    void createTables(String keyType) throws SQLException {
+    /**
+     * Creates the tables, and the first accounts.
+     *
+     * @param keyType the type of a key that the database generates
+     */
+    public void createTables(String keyType) throws SQLException {
         try (Connection db = pool.getConnection();
                 Statement sql = db.createStatement()) {
             sql.executeUpdate("CREATE TABLE accounts (id INTEGER PRIMARY KEY, balance BIGINT)");
@@ -28,7 +32,7 @@ record Payments(DataSource pool) {
     }
 
     /** Reads a balance, writes it back, and inserts a row whose key it reads, as an ORM does. */
-    long pay(int account) throws SQLException {
+    public long pay(int account) throws SQLException {
         return pay(account, "");
     }
 
@@ -88,7 +92,7 @@ record Payments(DataSource pool) {
     }
 
     /** Throws unless the balances and the payments both add up to a number. */
-    void requireTotal(long payments) throws SQLException {
+    public void requireTotal(long payments) throws SQLException {
         try (Connection db = pool.getConnection()) {
             long balances = numberOf(db, "SELECT sum(balance) FROM accounts WHERE id >= ?", 0);
             long rows = numberOf(db, "SELECT count(*) FROM payments WHERE account >= ?", 0);
