@@ -1,15 +1,16 @@
 package dev.pando;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.time.Duration;
-import org.junit.jupiter.api.Tag;
-import java.nio.file.Files;
-import java.util.stream.Stream;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.io.IOException;
-import java.util.concurrent.CompletableFuture;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which history a restore chooses, and what a start does with {@code restoreTo} after an earlier one has failed. */
@@ -17,7 +18,8 @@ import org.junit.jupiter.api.Test;
 @Tag("extended")
 final class ArchiveChoiceTest extends ArchiveFixture {
     private void deleteRunWith(Archive.Point ofHistory, long index) throws IOException {
-        try (Stream<Path> files = Files.list(archive().resolve(ofHistory.cluster().toString()))) {
+        try (Stream<Path> files =
+                Files.list(archive().resolve(ofHistory.cluster().toString()))) {
             Files.delete(files.filter(file -> file.toString().endsWith(".run"))
                     .filter(run -> Long.parseLong(run.getFileName().toString().split("-", 3)[1]) >= index)
                     .sorted()
@@ -38,8 +40,8 @@ final class ArchiveChoiceTest extends ArchiveFixture {
         deleteRunWith(read(Archive::spans).getLast().last(), wanted);
 
         assertThatThrownBy(() -> payloadsAfterStart(options("newer").restoreTo(Long.toString(wanted))))
-.isInstanceOf(StartException.class)
-.hasMessageContainingAll("are missing", "Another cluster has the point");
+                .isInstanceOf(StartException.class)
+                .hasMessageContainingAll("are missing", "Another cluster has the point");
     }
 
     @Test
@@ -53,8 +55,28 @@ final class ArchiveChoiceTest extends ArchiveFixture {
         deleteRunWith(read(Archive::spans).getFirst().last(), before);
 
         assertThatThrownBy(() -> payloadsAfterStart(options("new").restoreTo(wanted.toString())))
-.isInstanceOf(StartException.class)
-.hasMessageContainingAll("are missing", "Another cluster has the point");
+                .isInstanceOf(StartException.class)
+                .hasMessageContainingAll("are missing", "Another cluster has the point");
+    }
+
+    @Test
+    void unrelatedClusterThatBeganLaterIsNotTakenForTheLatest() {
+        append(options("shop"), "shop");
+        append(TestOptions.realClock().dataDir(dir.resolve("blog")), "blog");
+        append(options("blog"), "blog");
+
+        assertThatThrownBy(() -> options("new").restoreTo("latest").start(":0")).hasMessageContaining("several points");
+    }
+
+    @Test
+    void recoveredClusterSupersedesItsPredecessor() {
+        append(options("member"), "a");
+        try (Recovery recovery = options("member").recovery()) {
+            recovery.run();
+        }
+        append(options("member"), "b");
+
+        assertThat(payloadsAfterStart(options("new").restoreTo("latest"))).containsExactly("a", "b");
     }
 
     @Test

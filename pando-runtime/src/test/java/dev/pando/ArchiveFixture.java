@@ -1,15 +1,16 @@
 package dev.pando;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import java.nio.file.Files;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.stream.Stream;
-import java.io.IOException;
-import java.util.List;
+
 import dev.pando.testsupport.ReservedPorts;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Archives real members with a raw log to a directory. A member that closes uploads its last entries. */
 abstract class ArchiveFixture {
@@ -88,5 +89,4 @@ abstract class ArchiveFixture {
     List<String> problems() throws IOException {
         return read(opened -> opened.verify(Archive.Progress.NONE));
     }
-
 }

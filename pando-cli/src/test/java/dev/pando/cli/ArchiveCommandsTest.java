@@ -79,6 +79,7 @@ final class ArchiveCommandsTest {
                         "CREATE TABLE orders (item) (0 rows)",
                         "INSERT INTO orders VALUES ('tea'), ('rice') (2 rows)",
                         "DELETE FROM orders (2 rows)");
+        assertThat(cli.err()).startsWith("The archive ends at");
         long mistake = indexOf("DELETE");
         assertThat(countAt(mistake - 1)).isEqualTo("2");
         assertThat(countAt(mistake)).isEqualTo("0");
@@ -113,6 +114,35 @@ final class ArchiveCommandsTest {
     }
 
     @Test
+    void listFailsIfNoFullCopyIsLeft() throws IOException, SQLException {
+        execute("CREATE TABLE orders (item)");
+        try (Stream<Path> files = Files.walk(Path.of(archive()))) {
+            Files.delete(files.filter(file -> file.toString().endsWith(".gz"))
+                    .findAny()
+                    .orElseThrow());
+        }
+
+        assertThat(cli.run("archive", "list", archive())).isEqualTo(1);
+        assertThat(cli.err()).contains("Nothing can be restored");
+    }
+
+    @Test
+    void exportRemovesWhatAKilledOneHasLeft() throws IOException, SQLException {
+        execute("CREATE TABLE orders (item)");
+        Path leftover = Files.createDirectory(dir.resolve("out.db.pando-export"));
+        Files.createFile(leftover.resolve("export.db"));
+
+        output(
+                "archive",
+                "export-sqlite",
+                archive(),
+                "--to=latest",
+                dir.resolve("out.db").toString());
+
+        assertThat(leftover).doesNotExist();
+    }
+
+    @Test
     void memberArchivesShowsItsLagAndRestoresWithOneFlag() throws Exception {
         String flag = "--archive=" + archive();
         try (MemberInProcess member = MemberInProcess.run("start", dir.resolve("a"), flag, "--map=m")) {
@@ -128,6 +158,7 @@ final class ArchiveCommandsTest {
             assertThat(output("get", "--via", member.address(), "--map=m", "colour"))
                     .contains("green");
         }
+        assertThat(output("archive", "list", archive())).containsOnlyOnce("restored from");
         String file = dir.resolve("point.backup").toString();
         output("archive", "backup", archive(), "--to=latest", file);
         assertThat(output("verify", file)).contains("is an intact backup");

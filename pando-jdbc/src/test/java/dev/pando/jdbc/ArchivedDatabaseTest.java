@@ -98,7 +98,7 @@ final class ArchivedDatabaseTest {
                         "SELECT item FROM orders"))
                 .isEqualTo("tea rice new");
         try (Stream<Path> files = Files.list(dir)) {
-            assertThat(files).noneMatch(file -> file.getFileName().toString().startsWith("pando-"));
+            assertThat(files).noneMatch(file -> file.getFileName().toString().contains("pando-"));
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.pando.micrometer;
 
-import java.io.IOException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
@@ -18,6 +17,7 @@ import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -105,18 +105,21 @@ final class PandoMetricsTest {
     @Tag("extended")
     void archiveThatCannotBeWrittenShowsAsLag(@TempDir Path dir) throws IOException {
         MeterRegistry registry = new SimpleMeterRegistry();
-        RaftOptions options = Raft.options().electionTimeout(RealClock.ELECTION_TIMEOUT).dataDir(dir.resolve("data"));
+        RaftOptions options =
+                Raft.options().electionTimeout(RealClock.ELECTION_TIMEOUT).dataDir(dir.resolve("data"));
         options.start(":0").close();
         Path notADirectory = Files.createFile(dir.resolve("archive"));
 
         try (Member member = options.archive(notADirectory.toString()).start(":0")) {
             new PandoMetrics(member).bindTo(registry);
             long startNanos = System.nanoTime();
-            while (member.status().vitals().archive().lagMs() < 600 && System.nanoTime() - startNanos < RealClock.TIMEOUT.toNanos()) {
+            while (member.status().vitals().archive().lagMs() < 600
+                    && System.nanoTime() - startNanos < RealClock.TIMEOUT.toNanos()) {
                 member.log().append(new byte[1]);
             }
 
-            assertThat(registry.get("pando.archive.lag").timeGauge().value(TimeUnit.MILLISECONDS)).isGreaterThanOrEqualTo(600);
+            assertThat(registry.get("pando.archive.lag").timeGauge().value(TimeUnit.MILLISECONDS))
+                    .isGreaterThanOrEqualTo(600);
         }
     }
 

@@ -42,7 +42,7 @@ public final class ArchiveReader {
         List<History> histories = History.allIn(store);
         if (histories.isEmpty()) {
             throw new IllegalArgumentException("The archive " + location + " is empty or does not exist. Use the"
-                    + " location that the members have in their option archive.");
+                    + " whole location that the members have in their option archive, with any prefix.");
         }
         return histories;
     }
@@ -114,8 +114,7 @@ public final class ArchiveReader {
                 ? history.describeGapBefore(index)
                 : bad.stream().map(Failures::messageOf).collect(Collectors.joining(", and "));
         String remedy = history.lastGoodBefore(index)
-                .map(good -> "The last good point before it is " + good.end() + " ("
-                        + good.end().date() + ").")
+                .map(good -> "The last good point before it is " + PointText.of(good.end()) + ".")
                 .orElse("No earlier point can be restored either.");
         return new InvalidDataException(
                 "The point " + point + " cannot be restored from " + location + ", because " + reason + ". " + remedy);
@@ -150,7 +149,7 @@ public final class ArchiveReader {
                 for (RunFormat.Dated dated : run.entries()) {
                     long index = dated.entry().index();
                     boolean isWithin = dated.dateMs() >= fromMs && (dated.dateMs() <= toMs || !dated.isExact());
-if (index > lastIndex.get() && isWithin) {
+                    if (index > lastIndex.get() && isWithin) {
                         lastIndex.set(index);
                         Instant date = Instant.ofEpochMilli(dated.dateMs());
                         consumer.accept(new Archive.Point(history.cluster, index, date), new Entry(dated.entry()));

@@ -72,7 +72,8 @@ public record ArchiveStart(
         }
         Archive.Point end = histories.getLast().newest().orElseThrow().end();
         return REFUSED + "The data directory is empty, but the archive " + location + " has cluster " + end.cluster()
-                + " up to " + end.date() + ". If the members' disks are lost, add restore-to=latest (--restore-to,"
+                + " up to " + PointText.of(end.date())
+                + ". If the members' disks are lost, add restore-to=latest (--restore-to,"
                 + " restoreTo()). Otherwise check the data directory, or give a new cluster its own archive.";
     }
 
@@ -97,10 +98,6 @@ public record ArchiveStart(
         return REFUSED + "The archive " + location + " shows that cluster " + successor + " has already started from "
                 + origin + ", and its later writes would be missing. To continue after them, use restore-to=latest"
                 + " instead. To give them up, move the folder " + successor + " out of the archive.";
-    }
-
-    public boolean restores() {
-        return target != null;
     }
 
     /** @throws StartException unless the member may bootstrap a cluster, from {@link #point} if there is one */

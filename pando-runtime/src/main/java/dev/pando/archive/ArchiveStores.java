@@ -56,7 +56,7 @@ public final class ArchiveStores {
             throw new IllegalArgumentException("The archive's URL must have neither credentials nor parameters. Give"
                     + " them to the store's own sources, such as AWS_ACCESS_KEY_ID, AWS_REGION and AWS_ENDPOINT_URL.");
         }
-        URI url = URI.create(location);
+        URI url = URI.create(location.replace(" ", "%20"));
         if (url.getRawAuthority() == null && !url.getScheme().equalsIgnoreCase("file")) {
             throw new IllegalArgumentException("The archive's URL " + location + " is incomplete. " + FORMS);
         }

@@ -1,20 +1,21 @@
 package dev.pando.archive;
 
-import dev.pando.Member;
 import static java.util.Objects.requireNonNull;
-import org.slf4j.LoggerFactory;
+
+import dev.pando.ArchiveStore;
+import dev.pando.Member;
 import dev.pando.core.membership.ClusterId;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.concurrent.CompletableFuture;
 import java.io.IOException;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.Executor;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import dev.pando.ArchiveStore;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a cluster's history in the archive up to date, one {@link #step} for each interval. It records nothing on the
@@ -27,6 +28,8 @@ public final class Archiver {
 
     /** A listing shows what others have uploaded or deleted. */
     private static final long LISTING_NANOS = TimeUnit.HOURS.toNanos(1);
+
+    private static final long DELETION_RETRY_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final ArchivedLog member;
     private final ArchiveStore store;
@@ -42,6 +45,11 @@ public final class Archiver {
 
     /** Whether the end of that listing is known to be an entry of this member's log. */
     private boolean isCompared;
+
+    /** Null unless the last deletion has failed. */
+    private @Nullable IOException deletionFailure;
+
+    private long deletionNanos;
 
     /** Waits for the member. The simulator lets virtual time pass instead of blocking. */
     public interface Waiter {
@@ -80,7 +88,10 @@ public final class Archiver {
             }
             member.onOutcome(null);
         } catch (IOException | RuntimeException | Error e) { // an SDK may lack a class, or the heap may be full
-            member.onOutcome(e);
+            boolean isStopping = Thread.currentThread().isInterrupted();
+            if (!isStopping) {
+                member.onOutcome(e);
+            }
         }
     }
 
@@ -213,8 +224,23 @@ public final class Archiver {
                 .filter(base -> base.cluster().equals(history.cluster))
                 .ifPresent(this::add);
         bases.beginOptional(state, history.current().orElseThrow());
-        deleteUnneeded(state);
+        deleteUnneededOrBackOff(state);
         bases.checkOptional(state.nowNanos());
+    }
+
+    /** A bucket may forbid deletions permanently. */
+    private void deleteUnneededOrBackOff(ArchivedLog.State state) throws IOException {
+        if (deletionFailure != null && state.nowNanos() - deletionNanos < DELETION_RETRY_NANOS) {
+            throw deletionFailure;
+        }
+        try {
+            deleteUnneeded(state);
+            deletionFailure = null;
+        } catch (IOException e) {
+            deletionNanos = state.nowNanos();
+            deletionFailure = new IOException("The entries are archived, but expired ones stay: " + e.getMessage(), e);
+            throw deletionFailure;
+        }
     }
 
     private void deleteUnneeded(ArchivedLog.State state) throws IOException {
@@ -224,7 +250,8 @@ public final class Archiver {
         }
         // The bases go first, so that an interruption leaves no chain with a hole.
         Map<Boolean, List<String>> byIsBase = unneeded.stream()
-                .collect(Collectors.partitioningBy(Piece::isBase, Collectors.mapping(Piece::name, Collectors.toList())));
+                .collect(
+                        Collectors.partitioningBy(Piece::isBase, Collectors.mapping(Piece::name, Collectors.toList())));
         store.delete(requireNonNull(byIsBase.get(true)));
         store.delete(requireNonNull(byIsBase.get(false)));
         history = history.without(unneeded);

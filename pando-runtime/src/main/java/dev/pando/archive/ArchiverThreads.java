@@ -1,9 +1,9 @@
 package dev.pando.archive;
 
-import dev.pando.Member;
 import static java.util.Objects.requireNonNull;
 
 import dev.pando.ArchiveStore;
+import dev.pando.Member;
 import dev.pando.internal.Failures;
 import dev.pando.internal.argument.Timeouts;
 import dev.pando.internal.call.Interrupts;

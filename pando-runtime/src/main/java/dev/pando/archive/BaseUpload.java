@@ -1,6 +1,5 @@
 package dev.pando.archive;
 
-import java.util.function.LongConsumer;
 import dev.pando.ArchiveStore;
 import dev.pando.backup.BackupWriter;
 import dev.pando.core.SnapshotPoint;
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
@@ -70,7 +70,8 @@ final class BaseUpload implements AutoCloseable {
         QuickGzip gzip = new QuickGzip(target);
         try {
             OutputStream out = new BufferedOutputStream(gzip, BUFFER_BYTES);
-            BackupWriter writer = new BackupWriter(out, state.cluster(), snapshot, new CountingStream(reader.snapshotContent(), onRead));
+            BackupWriter writer = new BackupWriter(
+                    out, state.cluster(), snapshot, new CountingStream(reader.snapshotContent(), onRead));
             while (writer.lastIndex() < last.index()) {
                 copyBatch(writer, onRead);
             }

@@ -1,15 +1,15 @@
 package dev.pando.archive;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
+import dev.pando.ArchiveStore;
 import java.io.IOException;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.concurrent.Future;
-import dev.pando.ArchiveStore;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Uploads an archiver's bases. A <i>required</i> base begins a chain, so the runs wait for it. An <i>optional</i> one

@@ -1,9 +1,10 @@
 package dev.pando.archive;
 
 import static java.util.Objects.requireNonNull;
+
 import dev.pando.core.entry.LogEntry;
-import java.util.TreeMap;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Dates the entries that a member has applied. Replicated time is not the date, but runs at the same rate within one

@@ -1,9 +1,11 @@
 package dev.pando.archive;
 
-import dev.pando.core.entry.EntryKind;
 import dev.pando.Archive;
 import dev.pando.InvalidDataException;
+import dev.pando.core.entry.EntryKind;
+import dev.pando.core.membership.ClusterId;
 import dev.pando.internal.descent.ClusterOrigins;
+import dev.pando.internal.descent.RestoredIds;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -49,20 +51,30 @@ final class PointSearch {
         }
         requireNoGap(found);
         if (found.isEmpty()) {
-            throw new IllegalArgumentException("The archive " + location + " does not have the point " + target.text()
-                    + ". " + describeSpans(histories) + " For the end of a history, use latest.");
+            throw new IllegalArgumentException(
+                    "The archive " + location + " does not have the point " + PointText.of(target) + ". "
+                            + describeSpans(histories) + " For the end of a history, use latest.");
         }
         return found.getFirst();
     }
 
-    /** A history is superseded once another one has begun after its end. */
+    /** A history is superseded once a related one has begun after its end. */
     private void addIfLatest(History history, List<Archive.Point> found) {
         Piece newest = history.newest().orElseThrow();
         boolean isSuperseded = histories.stream()
-                .anyMatch(other -> !other.cluster.equals(history.cluster) && other.firstDateMs() > newest.last().dateMs());
+                .filter(other -> !other.cluster.equals(history.cluster))
+                .anyMatch(other -> other.firstDateMs() > newest.last().dateMs() && mayBeSuccessor(other.cluster));
         if (!isSuperseded) {
             found.add(newest.end());
         }
+    }
+
+    /** Returns false for a cluster that has started empty, or from elsewhere. A recovered one's id tells neither. */
+    private boolean mayBeSuccessor(ClusterId cluster) {
+        if (ClusterOrigins.wasRestored(cluster)) {
+            return histories.stream().anyMatch(source -> RestoredIds.isRestoredFrom(cluster, source.cluster));
+        }
+        return !ClusterOrigins.hasStartedEmpty(cluster);
     }
 
     private void addIndex(History history, long index, List<Archive.Point> found) throws IOException {
@@ -126,8 +138,7 @@ final class PointSearch {
     }
 
     private IllegalArgumentException ambiguous(List<Archive.Point> found) {
-        String choices =
-                found.stream().map(point -> point + " (" + point.date() + ")").collect(Collectors.joining(", "));
+        String choices = found.stream().map(PointText::of).collect(Collectors.joining(", "));
         return new IllegalArgumentException("The archive " + location + " has several points for " + target.text()
                 + ". Choose one of " + choices + ".");
     }
@@ -140,7 +151,8 @@ final class PointSearch {
             if (missing.isEmpty()) {
                 continue;
             }
-            String problem = ArchiveReader.unrestorable(location, target.text(), history, missing.getAsLong(), List.of())
+            String problem = ArchiveReader.unrestorable(
+                            location, target.text(), history, missing.getAsLong(), List.of())
                     .getMessage();
             String other = found.isEmpty() ? "" : " Another cluster has the point, as " + found.getFirst() + ".";
             throw new InvalidDataException(problem + other);
@@ -151,9 +163,10 @@ final class PointSearch {
     private OptionalLong indexInGap(History history) {
         Piece newest = history.newest().orElseThrow();
         return switch (target.position()) {
-            case RestoreTarget.Index(long index) when history.firstIndex() <= index && index <= newest.lastIndex() ->
-                OptionalLong.of(index);
-            case RestoreTarget.Time(long dateMs) when history.firstDateMs() <= dateMs && dateMs <= newest.last().dateMs() ->
+            case RestoreTarget.Index(long index)
+            when history.firstIndex() <= index && index <= newest.lastIndex() -> OptionalLong.of(index);
+            case RestoreTarget.Time(long dateMs)
+            when history.firstDateMs() <= dateMs && dateMs <= newest.last().dateMs() ->
                 OptionalLong.of(firstIndexAfter(history, dateMs));
             default -> OptionalLong.empty();
         };
@@ -173,8 +186,7 @@ final class PointSearch {
         String spans = described.stream()
                 .flatMap(history -> history.chains().stream())
                 .map(History.Chain::span)
-                .map(span -> span.first() + " (" + span.first().date() + ") to " + span.last() + " ("
-                        + span.last().date() + ")")
+                .map(span -> PointText.of(span.first()) + " to " + PointText.of(span.last()))
                 .collect(Collectors.joining(", and "));
         return spans.isEmpty() ? "Nothing can be restored, because no base is left." : "It has " + spans + ".";
     }

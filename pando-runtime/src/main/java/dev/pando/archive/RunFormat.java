@@ -111,7 +111,7 @@ final class RunFormat {
             return stored.size() < FULL_STORED_BYTES
                     && recordBytes < FULL_RECORD_BYTES
                     && next.dateMs() >= last.dateMs()
- && next.isExact() == first.isExact();
+                    && next.isExact() == first.isExact();
         }
 
         @SuppressWarnings("ByteBufferBackingArray") // this class has allocated the buffer

@@ -1,10 +1,10 @@
 package dev.pando.archive;
 
-import dev.pando.testsupport.RealClock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pando.ArchiveStore;
 import dev.pando.core.membership.ClusterId;
+import dev.pando.testsupport.RealClock;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -52,7 +52,10 @@ final class ArchiverErrorTest {
                     throw new NoClassDefFoundError("org/apache/http/HttpHost");
                 });
         ArchiverThreads threads = new ArchiverThreads(
-                new Leader(), store, Duration.ofDays(7), Thread.ofPlatform().daemon().factory());
+                new Leader(),
+                store,
+                Duration.ofDays(7),
+                Thread.ofPlatform().daemon().factory());
         try {
             threads.start(Duration.ofMillis(100));
 

@@ -35,7 +35,8 @@ final class RunFormatTest {
     Path dir;
 
     private static RunFormat.Dated dated(long index, long term, long timeMs, Proposal proposal) {
-        return new RunFormat.Dated(LogEntry.encode(0, index, term, timeMs, proposal), 1_800_000_000_000L + timeMs, true);
+        return new RunFormat.Dated(
+                LogEntry.encode(0, index, term, timeMs, proposal), 1_800_000_000_000L + timeMs, true);
     }
 
     private static Piece goldenPiece() {
@@ -45,7 +46,8 @@ final class RunFormatTest {
     @Test
     void writtenRunHasTheStoredNameAndTheSameEntries() throws IOException {
         Piece piece;
-        try (RunFormat.Writer writer = new RunFormat.Writer(CLUSTER, true, ENTRIES.get(0), ENTRIES.get(0).dateMs())) {
+        try (RunFormat.Writer writer = new RunFormat.Writer(
+                CLUSTER, true, ENTRIES.get(0), ENTRIES.get(0).dateMs())) {
             writer.add(ENTRIES.get(1));
             writer.add(ENTRIES.get(2));
             piece = writer.putInto(new DirectoryStore(dir));

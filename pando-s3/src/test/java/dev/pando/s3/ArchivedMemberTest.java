@@ -1,24 +1,25 @@
 package dev.pando.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.pando.Raft;
-import dev.pando.testsupport.RealClock;
-import dev.pando.RaftOptions;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import java.util.ArrayList;
-import org.junit.jupiter.api.io.TempDir;
-import java.time.Duration;
-import java.util.stream.IntStream;
-import dev.pando.testsupport.SeaweedFs;
-import dev.pando.Listener;
-import dev.pando.Status;
-import dev.pando.Member;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.pando.Archive;
+import dev.pando.Listener;
+import dev.pando.Member;
+import dev.pando.Raft;
+import dev.pando.RaftOptions;
+import dev.pando.Status;
+import dev.pando.testsupport.RealClock;
+import dev.pando.testsupport.SeaweedFs;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Archives a member to S3, and restores it from there. A member that closes uploads its last entries. */
 final class ArchivedMemberTest extends StoreFixture {
@@ -54,12 +55,14 @@ final class ArchivedMemberTest extends StoreFixture {
 
     @Test
     void logWithAMultipartBaseIsRestoredAfterItsDiskIsLost() throws IOException {
-        List<byte[]> payloads = IntStream.range(0, 20).mapToObj(i -> random(1_000_000 + i)).toList();
+        List<byte[]> payloads =
+                IntStream.range(0, 20).mapToObj(i -> random(1_000_000 + i)).toList();
         List<Long> indexes = new ArrayList<>();
         try (Member member = Raft.options().dataDir(dir.resolve("lost")).start(":0")) {
             payloads.forEach(payload -> indexes.add(member.log().append(payload).index()));
         }
-        try (Member member = options("lost").archiveInterval(Duration.ofMillis(100)).start(":0")) {
+        try (Member member =
+                options("lost").archiveInterval(Duration.ofMillis(100)).start(":0")) {
             long index = member.log().append("in a run".getBytes(UTF_8)).index();
             assertThat(awaitUpload(member, index)).isEqualTo("archived");
             indexes.add(index);

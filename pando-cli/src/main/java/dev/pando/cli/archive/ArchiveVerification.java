@@ -1,12 +1,12 @@
 package dev.pando.cli.archive;
 
-import java.util.Comparator;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Archive;
 import dev.pando.ArchiveStore;
 import dev.pando.InvalidDataException;
 import dev.pando.archive.ArchiveStores;
 import dev.pando.archive.Piece;
+import dev.pando.archive.PointText;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.ExitCode;
@@ -49,7 +49,7 @@ public final class ArchiveVerification {
             problems = new ArrayList<>(archive.verify(progress));
             spans = archive.spans();
             if (problems.isEmpty()) {
-                rebuilt = rebuild(location, newestOf(spans), progress, problems);
+                rebuilt = rebuild(location, Points.newest(spans).orElseThrow(), progress, problems);
             }
         }
         if (json) {
@@ -58,10 +58,6 @@ public final class ArchiveVerification {
             printText(environment, spans, rebuilt, problems);
         }
         return problems.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
-    }
-
-    private static Archive.Point newestOf(List<Archive.Span> spans) {
-        return spans.stream().map(Archive.Span::last).max(Comparator.comparing(Archive.Point::date)).orElseThrow();
     }
 
     /** Returns a sentence about the driver's database, or an empty text if there is none or it has a problem. */
@@ -88,7 +84,7 @@ public final class ArchiveVerification {
             return;
         }
         for (Archive.Span span : spans) {
-            environment.println(Points.text(span.first()) + " to " + Points.text(span.last()) + " can be restored");
+            environment.println(PointText.of(span.first()) + " to " + PointText.of(span.last()) + " can be restored");
         }
         if (!rebuilt.isEmpty()) {
             environment.println(rebuilt);

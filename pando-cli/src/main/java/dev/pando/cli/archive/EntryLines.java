@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Archive;
 import dev.pando.Entry;
+import dev.pando.archive.PointText;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.TerminalText;
@@ -64,7 +65,8 @@ final class EntryLines {
             announce(point);
             environment
                     .out()
-                    .println(point.index() + "  " + Points.date(point) + "  " + TerminalText.escapeControls(text));
+                    .println(point.index() + "  " + PointText.of(point.date()) + "  "
+                            + TerminalText.escapeControls(text));
         }
         count++;
         if (count % LINES_PER_CHECK == 0) {

@@ -1,14 +1,18 @@
 package dev.pando.cli.archive;
 
 import dev.pando.Archive;
+import dev.pando.archive.PointText;
+import dev.pando.archive.RestoreTarget;
 import dev.pando.cli.options.DurationConverter;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.output.TextTable;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
 import dev.pando.cli.support.ExitCode;
+import dev.pando.internal.descent.RestoredIds;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -68,6 +72,10 @@ final class ListArchiveCommand implements Callable<Integer> {
     }
 
     private void printSpans(List<Archive.Span> spans) {
+        if (spans.isEmpty()) {
+            throw new CommandException("Nothing can be restored from " + location + ", because it has no full copy"
+                    + " (*.backup.gz). A running cluster uploads a new one within an hour, or at a restart.");
+        }
         if (json) {
             spans.forEach(span -> environment.println(Json.line(Points.json(span))));
             return;
@@ -79,25 +87,40 @@ final class ListArchiveCommand implements Callable<Integer> {
                     && before.last().cluster().equals(span.first().cluster());
             table.row(List.of(
                     span.first().briefCluster(),
-                    Points.date(span.first()),
+                    PointText.of(span.first().date()),
                     Long.toString(span.first().index()),
-                    Points.date(span.last()),
+                    PointText.of(span.last().date()),
                     Long.toString(span.last().index()),
-                    isAfterGap ? "after a gap" : ""));
+                    isAfterGap ? "after a gap" : originOf(span, spans)));
             before = span;
         }
         environment.out().print(table);
     }
 
+    private static String originOf(Archive.Span span, List<Archive.Span> all) {
+        return all.stream()
+                .map(Archive.Span::first)
+                .filter(source -> RestoredIds.isRestoredFrom(span.first().cluster(), source.cluster()))
+                .map(source -> "restored from " + source.briefCluster())
+                .findAny()
+                .orElse("");
+    }
+
     private void printEntries(Archive archive, String centre, Duration distance) throws IOException {
         EntryLines lines = new EntryLines(environment, json);
         archive.read(centre, distance, lines::print);
+        environment.out().flush();
         if (lines.count() == 0) {
+            String understood = PointText.of(RestoreTarget.parse(centre, ZoneId.systemDefault()));
             environment
                     .err()
-                    .println("The archive has no transaction within " + distance.toSeconds() + " s of "
-                            + centre + ". Widen --within, or check the time's zone. `pando archive list " + location
-                            + "` shows how far the archive reaches.");
+                    .println("The archive has no transaction within " + distance.toSeconds() + " s of " + understood
+                            + ". Widen --within, or check the time's zone.");
         }
+        Points.newest(archive.spans())
+                .ifPresent(end -> environment
+                        .err()
+                        .println("The archive ends at " + PointText.of(end)
+                                + ". Newer writes follow at the next upload."));
     }
 }

@@ -3,26 +3,13 @@ package dev.pando.cli.archive;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pando.Archive;
 import dev.pando.cli.output.Json;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
-import java.util.Locale;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
 
-/** Prints the points of an archive. Stateless. */
+/** Selects the points of an archive, and describes them as JSON. Stateless. */
 final class Points {
-    /** The commands accept this form again. */
-    private static final DateTimeFormatter DATE =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSXXX", Locale.ROOT);
-
     private Points() {}
-
-    /** Returns the date in the local zone. */
-    static String date(Archive.Point point) {
-        return DATE.format(point.date().atZone(ZoneId.systemDefault()));
-    }
-
-    static String text(Archive.Point point) {
-        return point + " (" + date(point) + ")";
-    }
 
     static ObjectNode json(Archive.Point point) {
         return Json.object()
@@ -36,5 +23,9 @@ final class Points {
         node.set("first", json(span.first()));
         node.set("last", json(span.last()));
         return node;
+    }
+
+    static Optional<Archive.Point> newest(List<Archive.Span> spans) {
+        return spans.stream().map(Archive.Span::last).max(Comparator.comparing(Archive.Point::date));
     }
 }

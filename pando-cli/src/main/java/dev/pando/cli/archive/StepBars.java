@@ -25,6 +25,7 @@ final class StepBars implements Archive.Progress, AutoCloseable {
         if (!current.equals(step)) {
             bar.close();
             step = current;
+            lineNanos = System.nanoTime();
             bar = Progress.of(environment, current, totalBytes, " MB", MB);
         }
         bar.stepTo(doneBytes);

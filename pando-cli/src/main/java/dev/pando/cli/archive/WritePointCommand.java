@@ -1,6 +1,7 @@
 package dev.pando.cli.archive;
 
 import dev.pando.Archive;
+import dev.pando.archive.PointText;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.CommandException;
@@ -59,7 +60,7 @@ abstract class WritePointCommand implements Callable<Integer> {
                         ? Json.line(Points.json(written)
                                 .put("file", file.toString())
                                 .put("bytes", bytes))
-                        : "the point " + Points.text(written) + " was written to " + file + " (" + bytes + " bytes)");
+                        : "the point " + PointText.of(written) + " was written to " + file + " (" + bytes + " bytes)");
         return ExitCode.OK.code();
     }
 

@@ -16,7 +16,7 @@ public final class RestoredIds {
     }
 
     /** Returns whether a cluster was restored from a backup of the source. */
-    static boolean isRestoredFrom(ClusterId cluster, ClusterId source) {
+    public static boolean isRestoredFrom(ClusterId cluster, ClusterId source) {
         return cluster.equals(of(cluster, source));
     }
 

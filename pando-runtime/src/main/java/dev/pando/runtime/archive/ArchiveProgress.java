@@ -1,8 +1,5 @@
 package dev.pando.runtime.archive;
 
-import dev.pando.storage.store.SnapshotStore;
-import dev.pando.core.SnapshotPoint;
-import dev.pando.internal.format.OperatorEntries;
 import dev.pando.AccessStatus;
 import dev.pando.ClosedException;
 import dev.pando.Status;
@@ -11,11 +8,13 @@ import dev.pando.archive.ArchivedLog;
 import dev.pando.archive.ArchiverThreads;
 import dev.pando.archive.EntryDates;
 import dev.pando.archive.Piece;
+import dev.pando.core.SnapshotPoint;
 import dev.pando.core.entry.Entries;
 import dev.pando.core.entry.EntryRun;
 import dev.pando.core.entry.LogEntry;
 import dev.pando.internal.Failures;
 import dev.pando.internal.call.PendingCalls;
+import dev.pando.internal.format.OperatorEntries;
 import dev.pando.runtime.context.NodeContext;
 import dev.pando.runtime.context.NodeResources;
 import dev.pando.runtime.env.NodeOptions;
@@ -24,6 +23,7 @@ import dev.pando.runtime.metrics.StatusPoller;
 import dev.pando.runtime.snapshot.BackupRetention;
 import dev.pando.runtime.snapshot.ExportServer;
 import dev.pando.status.PeerReport;
+import dev.pando.storage.store.SnapshotStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -161,8 +161,9 @@ public final class ArchiveProgress implements ArchivedLog {
 
     /** A member that has started from its snapshot, or has received one, has applied no entry for it. */
     private void followSnapshot() {
-        SnapshotStore.Snapshot snapshot =
-                node.appliedIndex() > appliedIndex ? resources.store().snapshots().current() : null;
+        SnapshotStore.Snapshot snapshot = node.appliedIndex() > appliedIndex
+                ? resources.store().snapshots().current()
+                : null;
         if (snapshot == null || snapshot.point().index() != node.appliedIndex()) {
             return;
         }
@@ -310,6 +311,12 @@ public final class ArchiveProgress implements ArchivedLog {
     }
 
     private void onSuccess() {
+        PeerReport leader = node.isLeader() ? null : poller.ofLeader();
+        if (leader != null && !leader.has(PeerReport.ARCHIVED_INDEX)) {
+            onFailure(new IOException("The leader has no archive, so this member uploads in its place, and the leader's"
+                    + " status shows no lag. Give every member the option."));
+            return;
+        }
         if (isFailing) {
             node.log().info("The archive works again.");
         }
@@ -318,7 +325,7 @@ public final class ArchiveProgress implements ArchivedLog {
     }
 
     private void onFailure(Throwable failure) {
-        String summary = "This member cannot update the archive "
+        String summary = "This member has a problem with the archive "
                 + node.config().options().archive() + ".";
         String cause = failure.getClass() == IOException.class ? Failures.messageOf(failure) : failure.toString();
         if (!isFailing) {

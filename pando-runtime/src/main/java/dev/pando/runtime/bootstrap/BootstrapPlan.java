@@ -30,7 +30,10 @@ record BootstrapPlan(List<String> settings) {
     private static final int MACHINES = 1;
     private static final int BACKUP = 4;
 
+    /** @param restores whether the member has a file from which to bootstrap */
     static BootstrapPlan of(NodeConfig config, boolean restores) {
+        String point = config.options().restoreTo();
+        String backup = restores ? "a backup to restore" : "no backup to restore";
         List<String> machines = config.options().machines().stream()
                 .map(machine -> machine.type().name())
                 .sorted()
@@ -40,7 +43,7 @@ record BootstrapPlan(List<String> settings) {
                 machines.isEmpty() ? NO_MACHINES : "the state machines " + machines,
                 "an election timeout of " + config.electionTimeoutMs() + " ms",
                 "a maximum entry size of " + config.maxEntryBytes() + " bytes",
-                restores ? "a backup to restore" : "no backup to restore"));
+                point == null ? backup : "the option restore-to=" + point));
         return config.isWitness() ? plan.ofWitness() : plan;
     }
 

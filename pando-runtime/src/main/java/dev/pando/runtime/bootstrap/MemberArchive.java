@@ -12,6 +12,7 @@ import dev.pando.archive.ArchiveStart;
 import dev.pando.archive.ArchiveStores;
 import dev.pando.archive.ArchiverThreads;
 import dev.pando.archive.DownloadedBackup;
+import dev.pando.archive.PointText;
 import dev.pando.archive.ProgressLog;
 import dev.pando.archive.RestoreTarget;
 import dev.pando.backup.BackupReader;
@@ -133,7 +134,7 @@ public final class MemberArchive {
     /** Downloads a point for a restore, and logs the progress of both. */
     Member restore(Archive.Point point, Path dataDirectory, Function<BackupReader.Source, Member> restore) {
         String source = requireNonNull(location);
-        log.info("Restoring the point {} of {} from the archive {}.", point, point.date(), source);
+        log.info("Restoring the point {} from the archive {}.", PointText.of(point), source);
         boolean isOnRealDisk = !options.isEphemeral() && options.disk() instanceof FileDisk;
         Path scratch =
                 isOnRealDisk ? dataDirectory.resolve(LocalFiles.FOLDER) : Path.of(System.getProperty("java.io.tmpdir"));
@@ -142,7 +143,7 @@ public final class MemberArchive {
         DownloadedBackup backup = new DownloadedBackup(reader, point, scratch, new ProgressLog());
         try {
             Member restored = restore.apply(backup);
-            log.info("The point {} is restored.", point);
+            log.warn("This new cluster has started from the point {}, and lacks any later write.", PointText.of(point));
             return restored;
         } finally {
             Cleanup.close(backup::close, log, "Could not delete the downloaded backup: {}");

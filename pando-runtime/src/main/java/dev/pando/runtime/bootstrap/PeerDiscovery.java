@@ -151,7 +151,7 @@ public final class PeerDiscovery {
         this.transport = transport;
         this.config = config;
         this.log = log;
-        this.plan = BootstrapPlan.of(config, file != null || archive.restores());
+        this.plan = BootstrapPlan.of(config, file != null);
         this.archive = archive;
         this.file = file;
         this.files = new PeerFiles(file);

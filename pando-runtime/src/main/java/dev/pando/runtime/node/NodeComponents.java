@@ -387,7 +387,8 @@ public final class NodeComponents {
     private final class StateDoubts implements ArchiveProgress.Doubts {
         @Override
         public boolean areRaised() {
-            boolean isReplacing = machines != null && (machines.isSnapshotWrong() || machines.neededSnapshotIndex() > 0);
+            boolean isReplacing =
+                    machines != null && (machines.isSnapshotWrong() || machines.neededSnapshotIndex() > 0);
             return alarm.isRaised() || isReplacing;
         }
 

@@ -1,9 +1,8 @@
 package dev.pando.testkit.world;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.util.ArrayList;
 import static dev.pando.testkit.world.SimulatedCluster.member;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pando.Archive;
 import dev.pando.CommandContext;
@@ -20,6 +19,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
@@ -138,7 +138,11 @@ final class ArchiveFaultsTest {
 
         assertThatThrownBy(() -> find(wanted)).hasMessageContainingAll("cannot tell which", "Choose an index");
         List<Long> listed = new ArrayList<>();
-        store.reader().read(RestoreTarget.parse(wanted.toString(), null), Duration.ofMinutes(1), (point, entry) -> listed.add(point.index()));
+        store.reader()
+                .read(
+                        RestoreTarget.parse(wanted.toString(), null),
+                        Duration.ofMinutes(1),
+                        (point, entry) -> listed.add(point.index()));
         assertThat(listed).contains(index);
         assertThat(restore(index)).containsExactly("acknowledged");
     }
@@ -158,7 +162,8 @@ final class ArchiveFaultsTest {
         lead(cluster.othersThan(faulty).getFirst());
         cluster.restart(faulty, options -> withRelease(options, command -> command));
         cluster.runFor(10_000);
-        cluster.await(member(cluster.leader()).replaceStateAsync(member(faulty).self().id()));
+        cluster.await(
+                member(cluster.leader()).replaceStateAsync(member(faulty).self().id()));
         cluster.runFor(MINUTE_MS);
         write("later");
         archivers.round();
@@ -249,7 +254,9 @@ final class ArchiveFaultsTest {
             archivers.round();
         }
 
-        assertThat(snapshots).as("snapshots, with %d requests", store.requests.size()).isLessThan(10);
+        assertThat(snapshots)
+                .as("snapshots, with %d requests", store.requests.size())
+                .isLessThan(10);
     }
 
     @Test
@@ -288,6 +295,29 @@ final class ArchiveFaultsTest {
     }
 
     @Test
+    void deniedDeletionIsReportedAsSuchAndRetriedRarely() throws IOException {
+        store.fault = () -> {
+            if (store.requests.getLast().equals("delete")) {
+                throw new IOException("Access denied.");
+            }
+        };
+        start(1, command -> command, new Upkeep(1_000, 16 << 20));
+
+        for (int i = 0; i < 20; i++) {
+            write("a");
+            archivers.round();
+        }
+
+        assertThat(store.requests).containsOnlyOnce("delete");
+        assertThat(failures(cluster.leader()))
+                .map(Status.Failure::message)
+                .singleElement()
+                .asString()
+                .contains("The entries are archived");
+        assertThat(restore("latest")).hasSize(20);
+    }
+
+    @Test
     void baseThatHangsIsReported() {
         start(1, command -> command, new Upkeep(MINUTE_MS, 1_000));
         for (int minute = 0; minute < 60; minute++) {
@@ -297,7 +327,10 @@ final class ArchiveFaultsTest {
         }
 
         assertThat(failures(cluster.leader()))
-                .as("%d objects, %s", store.objects.size(), member(cluster.leader()).status().vitals().archive())
+                .as(
+                        "%d objects, %s",
+                        store.objects.size(),
+                        member(cluster.leader()).status().vitals().archive())
                 .isNotEmpty();
     }
 }

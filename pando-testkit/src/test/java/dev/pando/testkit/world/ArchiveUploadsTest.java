@@ -249,6 +249,10 @@ final class ArchiveUploadsTest {
         archivers.round();
 
         assertThat(vitals(cluster.leader()).archive()).isEqualTo(new Vitals.Archive(-1, -1));
+        assertThat(member(cluster.leader()).status().failures())
+                .singleElement()
+                .asString()
+                .contains("Give every member the option");
         assertThat(restore("latest")).containsExactly("a");
     }
 

@@ -24,6 +24,7 @@ import dev.pando.runtime.statemachine.offline.BackupReplay;
 import dev.pando.runtime.statemachine.offline.ReplaySource;
 import dev.pando.sqlite.internal.transactional.Recording;
 import dev.pando.storage.FileDisk;
+import dev.pando.storage.snapshot.LocalFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +44,8 @@ public final class ArchiveExport {
     /** SQLite has no error code for these. */
     private static final Pattern LACKS_EXTENSION = Pattern.compile("no such (function|collation)|unknown function");
 
+    private static final String COMPLETE = "export.db";
+
     private final ArchiveReader archive;
     private final Archive.Point point;
     private final Archive.Progress progress;
@@ -61,14 +64,17 @@ public final class ArchiveExport {
     public static Archive.Point write(String location, String wanted, Path file, Archive.Progress progress)
             throws IOException, SQLException {
         RestoreTarget target = RestoreTarget.parse(wanted, ZoneId.systemDefault());
+        RequiredLibraries.check();
         PlainFiles.requireNew(file);
         try (ArchiveStore store = ArchiveStores.open(location)) {
             ArchiveReader archive = new ArchiveReader(store, location);
             Archive.Point point = archive.find(target);
-            Path directory = requireNonNull(file.toAbsolutePath().getParent());
-            boolean hasDatabase = new ArchiveExport(archive, point, progress).rebuild(directory, database -> {
+            Path scratch = file.resolveSibling(file.getFileName() + ".pando-export");
+            LocalFiles.makeEmpty(scratch.toAbsolutePath()); // a killed export may have left it
+            boolean hasDatabase = new ArchiveExport(archive, point, progress).rebuild(scratch, database -> {
                 progress.update("write", 0, -1);
-                PlainFiles.export(database, file);
+                PlainFiles.export(database, scratch.resolve(COMPLETE));
+                Files.move(scratch.resolve(COMPLETE), file);
             });
             if (!hasDatabase) {
                 throw new IllegalArgumentException("At the point " + point + ", the cluster has no database of the JDBC"
@@ -95,7 +101,7 @@ public final class ArchiveExport {
             throws IOException, SQLException {
         try (ArchiveStore store = ArchiveStores.open(location)) {
             ArchiveExport export = new ArchiveExport(new ArchiveReader(store, location), point, progress);
-            return export.rebuild(Path.of(System.getProperty("java.io.tmpdir")), database -> {});
+            return export.rebuild(Files.createTempDirectory("pando-verify-"), database -> {});
         }
     }
 
@@ -106,9 +112,8 @@ public final class ArchiveExport {
                 .anyMatch(message -> LACKS_EXTENSION.matcher(message).find());
     }
 
-    private boolean rebuild(Path directory, Use use) throws IOException, SQLException {
-        RequiredLibraries.check();
-        Path scratch = Files.createTempDirectory(directory, "pando-export-");
+    /** @param scratch an empty directory, which is deleted afterwards */
+    private boolean rebuild(Path scratch, Use use) throws IOException, SQLException {
         try (DownloadedBackup backup = new DownloadedBackup(archive, point, scratch, progress)) {
             BackupReader.Summary summary = BackupReader.check(backup);
             boolean hasDatabase = summary.machines().stream()
