@@ -24,7 +24,7 @@ import dev.pando.runtime.statemachine.offline.BackupReplay;
 import dev.pando.runtime.statemachine.offline.ReplaySource;
 import dev.pando.sqlite.internal.transactional.Recording;
 import dev.pando.storage.FileDisk;
-import dev.pando.storage.snapshot.LocalFiles;
+import dev.pando.storage.permissions.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +70,10 @@ public final class ArchiveExport {
             ArchiveReader archive = new ArchiveReader(store, location);
             Archive.Point point = archive.find(target);
             Path scratch = file.resolveSibling(file.getFileName() + ".pando-export");
-            LocalFiles.makeEmpty(scratch.toAbsolutePath()); // a killed export may have left it
+            if (Files.isDirectory(scratch)) { // a killed export has left it
+                PlainFiles.deleteQuietly(scratch);
+            }
+            PrivateFiles.createDirectory(scratch);
             boolean hasDatabase = new ArchiveExport(archive, point, progress).rebuild(scratch, database -> {
                 progress.update("write", 0, -1);
                 PlainFiles.export(database, scratch.resolve(COMPLETE));
