@@ -50,7 +50,7 @@ abstract class WritePointCommand implements Callable<Integer> {
         if (Files.exists(file)) {
             throw new CommandException(file + " already exists: choose another name, or move that file.");
         }
-        if (!Files.isDirectory(file.toAbsolutePath().getParent())) {
+        if (!Files.isDirectory(file.toAbsolutePath().resolveSibling("."))) {
             throw new CommandException("The file " + file + " could not be written: its directory does not exist");
         }
         Archive.Point written = writeWithProgress();

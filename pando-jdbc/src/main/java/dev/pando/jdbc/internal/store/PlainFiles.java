@@ -91,7 +91,7 @@ public final class PlainFiles {
         if (Files.exists(target)) {
             throw new FileAlreadyExistsException(target.toString(), null, "the file already exists");
         }
-        if (!Files.isDirectory(target.toAbsolutePath().getParent())) {
+        if (!Files.isDirectory(target.toAbsolutePath().resolveSibling("."))) {
             throw new FileSystemException(target.toString(), null, "its directory does not exist");
         }
         NewFile.requireNoSqliteLog(target);
