@@ -61,6 +61,7 @@ module dev.pando {
             dev.pando.service;
     exports dev.pando.internal.format to
             dev.pando.http,
+            dev.pando.jdbc,
             dev.pando.micrometer,
             dev.pando.service,
             dev.pando.testkit;

@@ -201,7 +201,7 @@ public final class PandoDriver implements Driver {
      * The call needs no member, and uses the functions and collations that this process has declared.
      *
      * @param point as for {@link Archive#find}
-     * @param file a new file, which appears only once it is complete. The temporary files beside it take up to four
+     * @param file a new file, which appears only once it is complete. The temporary files beside it take up to three
      *     times its size
      * @return the point that was found
      * @throws SQLException if the point cannot be found or rebuilt, or if the file exists or cannot be written

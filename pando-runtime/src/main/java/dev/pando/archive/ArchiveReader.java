@@ -168,7 +168,7 @@ public final class ArchiveReader {
         PieceReader reader = new PieceReader(store, StepProgress.ofReading(progress, "verify", all));
         List<String> problems = new ArrayList<>();
         for (History history : histories) {
-            problems.addAll(new HistoryCheck(store, history, reader).run());
+            problems.addAll(new HistoryVerifier(store, history, reader).run());
         }
         return problems;
     }

@@ -68,7 +68,7 @@ public final class ArchiverThreads {
     }
 
     public void start(Duration interval) {
-        Future<?> unused =
+        Future<?> _ =
                 steps.scheduleWithFixedDelay(archiver::step, 0, Timeouts.toMillis(interval), TimeUnit.MILLISECONDS);
     }
 
@@ -89,7 +89,7 @@ public final class ArchiverThreads {
             return;
         }
         CompletableFuture<Boolean> lastUpload = CompletableFuture.supplyAsync(this::lastStep, steps);
-        CompletableFuture<?> unused = stopped.thenRun(() -> lastUpload.complete(true));
+        CompletableFuture<?> _ = stopped.thenRun(() -> lastUpload.complete(true));
         boolean hasEnded = lastUpload
                 .completeOnTimeout(false, LAST_UPLOAD_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
@@ -107,7 +107,7 @@ public final class ArchiverThreads {
     }
 
     private static void awaitEnd(ExecutorService executor) throws InterruptedException {
-        boolean unused = executor.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        boolean _ = executor.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void interrupt() {

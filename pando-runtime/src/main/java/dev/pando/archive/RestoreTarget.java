@@ -43,7 +43,7 @@ public record RestoreTarget(String text, String cluster, Position position) {
      */
     public static RestoreTarget parse(String text, @Nullable ZoneId local) {
         Matcher form = FORM.matcher(text.strip().toLowerCase(Locale.ROOT));
-        boolean unused = form.matches(); // every text does
+        boolean _ = form.matches(); // every text does
         String cluster = Objects.requireNonNullElse(form.group(1), "");
         return new RestoreTarget(text.strip(), cluster, positionOf(form.group(2), text, local));
     }

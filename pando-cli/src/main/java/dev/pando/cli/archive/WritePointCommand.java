@@ -78,7 +78,7 @@ abstract class WritePointCommand implements Callable<Integer> {
             name = "export-sqlite",
             description = {
                 "Writes the JDBC driver's database as it was at a point to a plain SQLite file. The temporary files"
-                        + " beside it take up to four times its size. If the application declares functions or"
+                        + " beside it take up to three times its size. If the application declares functions or"
                         + " collations, call PandoDriver.exportArchived there instead.",
                 JSON
             })

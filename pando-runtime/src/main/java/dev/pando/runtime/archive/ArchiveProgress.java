@@ -118,7 +118,7 @@ public final class ArchiveProgress implements ArchivedLog {
     /** Runs these threads until the member stops. Called by any thread. */
     public void attach(ArchiverThreads started) {
         threads = started;
-        CompletableFuture<?> unused = stopped.thenRun(started::stop);
+        CompletableFuture<?> _ = stopped.thenRun(started::stop);
     }
 
     /** Uploads the last entries of a member that is closing. Blocks the caller, which must not be the node's loop. */

@@ -74,7 +74,7 @@ public final class MemberArchive {
             throw new StartException("The archive " + checked + " is within the data directory, and would be lost with"
                     + " it. Choose a directory on another disk.");
         }
-        Cleanup.close(open(checked)::close, log, "Could not close the archive's store: {}");
+        Cleanup.close(open(checked), log, "Could not close the archive's store: {}");
     }
 
     private static Path normalized(Path path) {
@@ -113,7 +113,7 @@ public final class MemberArchive {
         try {
             return ArchiveStart.survey(store, location, target, content);
         } finally {
-            Cleanup.close(store::close, log, "Could not close the archive's store: {}");
+            Cleanup.close(store, log, "Could not close the archive's store: {}");
         }
     }
 
@@ -146,8 +146,8 @@ public final class MemberArchive {
             log.warn("This new cluster has started from the point {}, and lacks any later write.", PointText.of(point));
             return restored;
         } finally {
-            Cleanup.close(backup::close, log, "Could not delete the downloaded backup: {}");
-            Cleanup.close(store::close, log, "Could not close the archive's store: {}");
+            Cleanup.close(backup, log, "Could not delete the downloaded backup: {}");
+            Cleanup.close(store, log, "Could not close the archive's store: {}");
         }
     }
 

@@ -281,7 +281,7 @@ final class ArchiveFaultsTest {
     void haltedClusterArchivesAndRestoresAfterTheSkip() throws IOException {
         start(3, ArchiveFaultsTest::rejectPoison, FREQUENT_BASES);
         long last = write(noise());
-        CompletableFuture<?> unused =
+        CompletableFuture<?> _ =
                 member(cluster.leader()).machine(LineMachine.TYPE).submitAsync("poison");
         archivers.round();
         archivers.round();

@@ -7,8 +7,8 @@ import dev.pando.runtime.local.LocalMember;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +20,7 @@ final class SimulatedArchivers {
     private final SimulatedCluster cluster;
     private final Function<SimulatedMachine, ArchiveStore> stores;
     private final Upkeep upkeep;
-    private final Map<LocalMember, Archiver> archivers = new IdentityHashMap<>();
+    private final Map<LocalMember, Archiver> archivers = new HashMap<>();
     private final Set<Archiver> busy = new HashSet<>();
     private final Deque<Runnable> bases = new ArrayDeque<>();
 

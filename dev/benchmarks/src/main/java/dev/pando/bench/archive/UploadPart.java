@@ -10,7 +10,7 @@ import java.util.Locale;
 /** Counts the bytes and the requests that equal payments cause. All rows run at once, in separate databases. */
 final class UploadPart {
     private static final int SECONDS = Integer.getInteger("seconds", 60);
-    private static final int HIGH_RATE = Integer.getInteger("highRate", 200);
+    private static final int HIGH_RATE = Integer.getInteger("highRate", 100);
     private static final List<Load> LOADS = List.of(
             new Load(0, Seed.ACCOUNTS),
             new Load(10, Seed.ACCOUNTS),

@@ -12,17 +12,17 @@ import dev.pando.archive.ArchiveStores;
 import dev.pando.archive.DownloadedBackup;
 import dev.pando.archive.RestoreTarget;
 import dev.pando.backup.BackupReader;
+import dev.pando.internal.format.MachineIds;
 import dev.pando.jdbc.internal.store.DriverProvider;
 import dev.pando.jdbc.internal.store.DriverService;
 import dev.pando.jdbc.internal.store.DriverStore;
 import dev.pando.jdbc.internal.store.PlainFiles;
-import dev.pando.jdbc.internal.store.Snapshot;
-import dev.pando.jdbc.internal.store.Snapshots;
 import dev.pando.runtime.bootstrap.OptionsConverter;
 import dev.pando.runtime.statemachine.instance.MachineDirectories;
 import dev.pando.runtime.statemachine.offline.BackupReplay;
 import dev.pando.runtime.statemachine.offline.ReplaySource;
-import dev.pando.sqlite.internal.transactional.Recording;
+import dev.pando.sqlite.internal.connection.Extensions;
+import dev.pando.sqlite.internal.files.DatabaseFiles;
 import dev.pando.storage.FileDisk;
 import dev.pando.storage.permissions.PrivateFiles;
 import java.io.IOException;
@@ -51,7 +51,8 @@ public final class ArchiveExport {
     private final Archive.Progress progress;
 
     private interface Use {
-        void accept(Snapshot database) throws IOException, SQLException;
+        /** @param database a closed file, which the call may change */
+        void accept(Path database, Extensions extensions) throws IOException, SQLException;
     }
 
     private ArchiveExport(ArchiveReader archive, Archive.Point point, Archive.Progress progress) {
@@ -74,11 +75,12 @@ public final class ArchiveExport {
                 PlainFiles.deleteQuietly(scratch);
             }
             PrivateFiles.createDirectory(scratch);
-            boolean hasDatabase = new ArchiveExport(archive, point, progress).rebuild(scratch, database -> {
-                progress.update("write", 0, -1);
-                PlainFiles.export(database, scratch.resolve(COMPLETE));
-                Files.move(scratch.resolve(COMPLETE), file);
-            });
+            boolean hasDatabase = new ArchiveExport(archive, point, progress)
+                    .rebuild(scratch, (database, extensions) -> {
+                        progress.update("write", 0, -1);
+                        PlainFiles.exportInPlace(database, extensions, scratch.resolve(COMPLETE));
+                        Files.move(scratch.resolve(COMPLETE), file);
+                    });
             if (!hasDatabase) {
                 throw new IllegalArgumentException("At the point " + point + ", the cluster has no database of the JDBC"
                         + " driver. For other data, write a backup instead.");
@@ -104,7 +106,7 @@ public final class ArchiveExport {
             throws IOException, SQLException {
         try (ArchiveStore store = ArchiveStores.open(location)) {
             ArchiveExport export = new ArchiveExport(new ArchiveReader(store, location), point, progress);
-            return export.rebuild(Files.createTempDirectory("pando-verify-"), database -> {});
+            return export.rebuild(Files.createTempDirectory("pando-verify-"), (database, extensions) -> {});
         }
     }
 
@@ -139,13 +141,9 @@ public final class ArchiveExport {
         try (BackupReplay replay = new BackupReplay(source, OptionsConverter.toNodeOptions(options), directories)) {
             replay.run();
             replay.requireAllMachines();
-            Snapshots snapshots = requireNonNull(opened.get()).snapshots;
-            Snapshot database = requireNonNull(snapshots.take(new Recording.State(false, 0, 0, 0), () -> false));
-            try {
-                use.accept(database);
-            } finally {
-                database.removeUser();
-            }
+            Extensions extensions = requireNonNull(opened.get()).extensions;
+            Path directory = replay.closeFilesOf(MachineIds.of(DriverService.SERVICE.name()));
+            use.accept(directory.resolve(DatabaseFiles.DATA), extensions);
         }
     }
 }

@@ -19,6 +19,7 @@ import dev.pando.service.store.SharedStore;
 import dev.pando.sqlite.internal.changes.DateSettings;
 import dev.pando.sqlite.internal.changes.DriverChanges;
 import dev.pando.sqlite.internal.connection.DatabaseOptions;
+import dev.pando.sqlite.internal.connection.Extensions;
 import dev.pando.sqlite.internal.files.DatabaseFiles;
 import dev.pando.sqlite.internal.transactional.RecordedDatabase;
 import dev.pando.sqlite.internal.transactional.RecordedDates;
@@ -49,6 +50,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
     public final Snapshots snapshots;
     public final RecordedDates dates;
     public final Staging staging;
+    public final Extensions extensions;
 
     final boolean handlersHaveForeignKeys;
     final Verifier verifier = new Verifier();
@@ -94,6 +96,7 @@ public final class DriverStore implements EffectStore<Connection, Connection>, S
     DriverStore(MachineContext context, Service service, DatabaseOptions options, IntSupplier committedLevel) {
         DatabaseFiles.requireOwnFiles(context);
         this.service = service;
+        this.extensions = options.extensions();
         this.committedLevel = committedLevel;
         handlersHaveForeignKeys = options.enforcesForeignKeys();
         database = new RecordedDatabase(context, DatabaseFiles.DATA, options);

@@ -61,28 +61,34 @@ public final class PlainFiles {
         requireNew(target);
         Path scratch = Files.createTempDirectory(target.toAbsolutePath().getParent(), "pando-export-");
         try {
-            Path file = PrivateFiles.createFile(scratch.resolve(DatabaseFiles.DATA)); // SQLite keeps its mode
+            Path file = scratch.resolve(DatabaseFiles.DATA);
             Path pages = scratch.resolve("pages.db");
             snapshot.read(() -> {
                 copy(snapshot.connection(), pages);
                 return true;
             });
             snapshot.requireOwnContent();
-            try (SQLiteConnection copy = open(pages, new Properties());
-                    Statement statement = copy.createStatement()) {
-                statement.execute("PRAGMA journal_mode = OFF");
-                statement.execute("PRAGMA synchronous = OFF");
-                statement.execute("DROP TABLE IF EXISTS pando_agenda");
-                statement.execute("DROP TABLE IF EXISTS pando_chunks");
-                statement.execute("DROP TABLE pando_records");
-                rewrite(copy, snapshot.extensions(), file);
-            }
-            try (FileChannel written = FileChannel.open(file, StandardOpenOption.WRITE)) {
-                written.force(true);
-            }
+            exportInPlace(pages, snapshot.extensions(), file);
             Files.move(file, target);
         } finally {
             deleteQuietly(scratch);
+        }
+    }
+
+    /** Like {@link #export}, from a closed copy of the database, which this call spoils. The new file appears at once. */
+    public static void exportInPlace(Path pages, Extensions extensions, Path file) throws SQLException, IOException {
+        PrivateFiles.createFile(file); // SQLite keeps its mode
+        try (SQLiteConnection copy = open(pages, new Properties());
+                Statement statement = copy.createStatement()) {
+            statement.execute("PRAGMA journal_mode = OFF");
+            statement.execute("PRAGMA synchronous = OFF");
+            statement.execute("DROP TABLE IF EXISTS pando_agenda");
+            statement.execute("DROP TABLE IF EXISTS pando_chunks");
+            statement.execute("DROP TABLE pando_records");
+            rewrite(copy, extensions, file);
+        }
+        try (FileChannel written = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            written.force(true);
         }
     }
 

@@ -145,6 +145,17 @@ public final class BackupReplay implements AutoCloseable {
         }
     }
 
+    /** Closes one state machine that keeps files. Returns its directory, which lasts until {@link #close}. */
+    public Path closeFilesOf(int id) {
+        HostedMachine<?, ?> machine = Objects.requireNonNull(machines.remove(id));
+        try {
+            machine.closeInstance();
+        } catch (Exception | Error e) {
+            throw machineFailed(machine, "close", e);
+        }
+        return Objects.requireNonNull(contexts.get(id)).directory();
+    }
+
     /** Closes the instances, and deletes their directories. */
     @Override
     public void close() throws IOException {

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Reads every object of a history, and finds what would fail a restore. An instance serves one check. */
-final class HistoryCheck {
+final class HistoryVerifier {
     private final ArchiveStore store;
     private final History history;
     private final PieceReader reader;
@@ -20,7 +20,7 @@ final class HistoryCheck {
     private final List<BadPieceException> bad = new ArrayList<>();
     private final Set<Piece> contradicted = new LinkedHashSet<>();
 
-    HistoryCheck(ArchiveStore store, History history, PieceReader reader) {
+    HistoryVerifier(ArchiveStore store, History history, PieceReader reader) {
         this.store = store;
         this.history = history;
         this.reader = reader;
@@ -77,10 +77,10 @@ final class HistoryCheck {
     }
 
     /** A gap that compaction has caused ends at a base. A run that no chain reaches shows that an object is lost. */
-    private static Set<String> holesIn(History history, long oldestIndex) {
+    private static List<String> holesIn(History history, long oldestIndex) {
         List<History.Chain> chains = history.chains();
         if (chains.isEmpty()) {
-            return Set.of("The cluster " + history.cluster + " has no object *.backup.gz, which every restore needs.");
+            return List.of("The cluster " + history.cluster + " has no object *.backup.gz, which every restore needs.");
         }
         Set<String> holes = new LinkedHashSet<>();
         long describedBase = -1;
@@ -93,7 +93,7 @@ final class HistoryCheck {
                 holes.add("In the archive, " + history.describeGapBefore(index) + ".");
             }
         }
-        return holes;
+        return List.copyOf(holes);
     }
 
     private static long lastBaseUpTo(List<History.Chain> chains, long index) {
