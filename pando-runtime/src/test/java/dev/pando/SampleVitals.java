@@ -16,7 +16,7 @@ public final class SampleVitals {
                 new Vitals.Network(n++, n++, n++),
                 new Vitals.Waiting(n++, n++, n++),
                 n++,
-                n,
-                new Vitals.Archive(n, n));
+                n++,
+                new Vitals.Archive(n++, n));
     }
 }

@@ -56,7 +56,8 @@ final class VerifyBackupTest {
     void aMissingPathMayHaveMeantEitherKindOfData() {
         Cli cli = new Cli(new FakeCluster());
         assertThat(cli.run("verify", file().toString())).isEqualTo(2);
-        assertThat(cli.err()).contains(file() + " does not exist. Specify a member's data directory or a backup file.");
+        assertThat(cli.err())
+                .contains(file() + " does not exist. Specify a member's data directory, a backup file or an archive.");
     }
 
     @Test

@@ -69,6 +69,8 @@ final class PeerReportTest {
             sample(PeerReport.MAX_BASE_INDEX, 0L, "health.baseIndex", 0),
             sample(PeerReport.SNAPSHOT_DUE_INDEX, 0L, "snapshot.dueIndex", 0),
             sample(PeerReport.SNAPSHOT_TURN_MS, 0L, "snapshot.turnMs", 0),
+            sample(PeerReport.ARCHIVED_INDEX, 0L, "archived.index", 0),
+            sample(PeerReport.ARCHIVED_TIME_MS, 7L, "archived.timeMs", 7),
             sample(
                     PeerReport.SNAPSHOT_GRANT,
                     List.of(new SnapshotGrant(new MemberId(0, 0xab), 9)),

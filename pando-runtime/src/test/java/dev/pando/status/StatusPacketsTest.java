@@ -58,7 +58,8 @@ final class StatusPacketsTest {
                 .containsEntry("storage.firstIndex", 101L)
                 .containsEntry("appends.commit.count", 112L)
                 .containsEntry("waiting.unapplied", 134L)
-                .hasSize(37);
+                .containsEntry("archive.lagMs", 138L)
+                .hasSize(39);
     }
 
     /** Another version of Pando may send such a status. */

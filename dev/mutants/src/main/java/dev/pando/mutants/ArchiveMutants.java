@@ -6,6 +6,9 @@ import java.util.List;
 
 /** Mutants that break continuous backup, or a restore from an archive. */
 final class ArchiveMutants {
+    private static final String REAL_STARTS =
+            "The simulator neither starts a member from an archive, nor closes one that has an archiver's threads.";
+
     private ArchiveMutants() {}
 
     static final List<Mutant> ALL = List.of(
@@ -36,23 +39,29 @@ final class ArchiveMutants {
                     "A restore includes the entries after the wanted index in the same run.",
                     RAFT.edit("archive/ChainCopy", " && entry.index() <= lastIndex", "")),
             Mutant.of(
-                    "archive-continues-another-history",
-                    "A member that was put back appends to the entries that it has lost.",
-                    RAFT.edit("archive/RunUpload", "return previous.matches(found.getFirst());", "return true;")),
+                            "archive-continues-another-history",
+                            "A member that was put back appends to the entries that it has lost.",
+                            RAFT.edit(
+                                    "archive/RunUpload", "return previous.matches(found.getFirst());", "return true;"))
+                    .ruleTestsAlone(REAL_STARTS),
             Mutant.of(
-                    "archive-mixes-two-copies",
-                    "A restore joins the uploads of two copies of a cluster.",
-                    RAFT.edit("archive/ChainCopy", "!other.last().matches(entry)", "false")),
+                            "archive-mixes-two-copies",
+                            "A restore joins the uploads of two copies of a cluster.",
+                            RAFT.edit("archive/ChainCopy", "!other.last().matches(entry)", "false"))
+                    .ruleTestsAlone(REAL_STARTS),
             Mutant.of(
-                    "archive-is-ignored-at-a-bootstrap",
-                    "Members that have lost their disks start an empty cluster.",
-                    RAFT.edit("runtime/bootstrap/MemberLauncher", "archived.requireBootstrap();", "")),
+                            "archive-is-ignored-at-a-bootstrap",
+                            "Members that have lost their disks start an empty cluster.",
+                            RAFT.edit("runtime/bootstrap/MemberLauncher", "archived.requireBootstrap();", ""))
+                    .ruleTestsAlone(REAL_STARTS),
             Mutant.of(
-                    "archive-point-is-restored-twice",
-                    "A leftover restore-to brings back an old point after a second loss.",
-                    RAFT.edit("archive/ArchiveStart", "if (target.isMoving()) {", "if (true) {")),
+                            "archive-point-is-restored-twice",
+                            "A leftover restore-to brings back an old point after a second loss.",
+                            RAFT.edit("archive/ArchiveStart", "if (target.isMoving()) {", "if (true) {"))
+                    .ruleTestsAlone(REAL_STARTS),
             Mutant.of(
-                    "archive-misses-the-last-entries",
-                    "A member that closes does not upload its last entries.",
-                    RAFT.edit("runtime/local/MemberCloser", "archive.finish();", "")));
+                            "archive-misses-the-last-entries",
+                            "A member that closes does not upload its last entries.",
+                            RAFT.edit("runtime/local/MemberCloser", "archive.finish();", ""))
+                    .ruleTestsAlone(REAL_STARTS));
 }

@@ -7,6 +7,7 @@ import dev.pando.InvalidDataException;
 import dev.pando.archive.ArchiveStores;
 import dev.pando.archive.Piece;
 import dev.pando.archive.PointText;
+import dev.pando.cli.options.PathOrUrl;
 import dev.pando.cli.output.Json;
 import dev.pando.cli.support.CliContext;
 import dev.pando.cli.support.ExitCode;
@@ -26,7 +27,7 @@ public final class ArchiveVerification {
 
     /** Returns whether an argument is a URL, or a directory with a cluster's archived objects. */
     public static boolean isArchive(String location) {
-        if (location.contains("://")) {
+        if (PathOrUrl.isUrl(location)) {
             return true;
         }
         if (!Files.isDirectory(Path.of(location))) {

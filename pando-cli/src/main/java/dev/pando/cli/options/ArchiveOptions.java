@@ -10,9 +10,10 @@ final class ArchiveOptions {
     @Option(
             names = "--archive",
             paramLabel = "LOCATION",
+            converter = PathOrUrl.Converter.class,
             description = "Back the cluster up continuously to s3://BUCKET/PREFIX, or to a directory that all members"
                     + " share. See `pando archive`.")
-    private @Nullable String location;
+    private @Nullable PathOrUrl location;
 
     @Option(
             names = "--archive-interval",
@@ -37,7 +38,7 @@ final class ArchiveOptions {
 
     /** @throws IllegalArgumentException if a value is invalid */
     RaftOptions applyTo(RaftOptions given) {
-        RaftOptions options = location == null ? given : given.archive(location);
+        RaftOptions options = location == null ? given : given.archive(location.text());
         if (interval != null) {
             options = options.archiveInterval(interval);
         }

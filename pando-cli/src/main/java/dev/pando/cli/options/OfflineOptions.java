@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -24,9 +23,9 @@ import picocli.CommandLine.Parameters;
 public final class OfflineOptions {
     @Parameters(
             paramLabel = "DIR",
-            converter = PathOrUrl.class,
+            converter = PathOrUrl.Converter.class,
             description = "The data directory of a stopped member or host.")
-    private String location = "";
+    private PathOrUrl location = new PathOrUrl("");
 
     @Option(names = "--json", description = "Print JSON.")
     public boolean json;
@@ -41,23 +40,13 @@ public final class OfflineOptions {
                     "With --group: use the replica whose cluster id starts with this, even if it is in the trash.")
     private @Nullable String cluster;
 
-    /** Checks a path, and passes on a URL, which {@code pando verify} takes for an archive. */
-    static final class PathOrUrl implements ITypeConverter<String> {
-        @Override
-        public String convert(String text) {
-            return text.contains("://")
-                    ? text
-                    : new PathConverter().convert(text).toString();
-        }
-    }
-
     /** Returns the argument, which may be a URL. */
     public String location() {
-        return location;
+        return location.text();
     }
 
     public Path directory() {
-        return PathConverter.parse(location);
+        return PathConverter.parse(location.text());
     }
 
     /** Returns whether the options ask for one replica of a host. */

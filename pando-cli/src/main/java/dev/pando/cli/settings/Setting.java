@@ -1,6 +1,7 @@
 package dev.pando.cli.settings;
 
 import dev.pando.cli.options.PathConverter;
+import dev.pando.cli.options.PathOrUrl;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,7 +42,9 @@ record Setting(String text, String origin, @Nullable Path directory) {
         if (argument.isMultiValue() && !takesOneName(argument)) {
             return items().collect(Collectors.joining(","));
         }
-        return argument.type() == Path.class ? path() : plain();
+        boolean isPath =
+                argument.type() == Path.class || (argument.type() == PathOrUrl.class && !PathOrUrl.isUrl(text));
+        return isPath ? path() : plain();
     }
 
     /** These flags can be repeated, but each value is one name, which may contain commas, spaces and brackets. */

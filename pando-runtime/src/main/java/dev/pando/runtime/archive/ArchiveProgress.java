@@ -107,7 +107,7 @@ public final class ArchiveProgress implements ArchivedLog {
         baseNanos = node.loop().nanoTime();
         leaderReportedNanos = baseNanos;
         behindSinceNanos = baseNanos;
-        retention.holdForArchive(0, baseNanos);
+        publish();
     }
 
     /** A witness may lack the leader's snapshot, and leads only briefly. */
