@@ -204,7 +204,8 @@ final class ConsoleStatesTest {
     @ParameterizedTest
     @CsvSource({"archive, An archive", "outbox, An outbox", "handler, A handler", "novelty, A novelty"})
     void failureOfAnyKindIsShown(String kind, String subject) {
-        FakeMember member = FakeMember.of(member(1, "leader", "ok"));
+        FakeMember member =
+                FakeMember.of(member(1, "leader", "ok"), member(2, "voter", "ok"), member(3, "voter", "ok"));
         member.overrideStatus("""
                 {"failures": [{"kind": "%s", "member": "%s", "message": "The cause."}]}
                 """.formatted(kind, FakeMember.LEADER));
