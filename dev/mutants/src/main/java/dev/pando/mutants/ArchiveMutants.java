@@ -22,7 +22,7 @@ final class ArchiveMutants {
             Mutant.of(
                     "archive-keeps-the-log-forever",
                     "The log is kept for an unreachable archive until the disk is full.",
-                    RAFT.edit("runtime/snapshot/BackupRetention", "endedArchiveIndex = ofArchive.index();", "")),
+                    RAFT.edit("runtime/snapshot/BackupRetention", "if (mustEnd) {", "if (false) {")),
             Mutant.of(
                     "archive-deletes-a-needed-base",
                     "Retention deletes the base from which the oldest kept point is restored.",
