@@ -736,7 +736,8 @@ public final class RaftOptions {
      * {@link #restore} does from a backup. Give it to every peer.
      *
      * <p>The option may stay set. With an index or a time, a member refuses to resume or join a cluster that did not
-     * start from that point, and to restore the point a second time.
+     * start from that point. No point is restored a second time, and {@code latest} needs a cluster's id once the
+     * archive has several.
      *
      * @param point {@code latest}, an index, or a time with a zone such as {@code 2027-01-08T14:03:07Z}. The first
      *     digits of a cluster's id and {@code @} may precede it, to choose among the archive's clusters

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -69,14 +70,76 @@ final class ArchiveChoiceTest extends ArchiveFixture {
     }
 
     @Test
-    void recoveredClusterSupersedesItsPredecessor() {
+    void trialIsNotTakenForTheLatestOfAnIdleCluster() throws IOException {
+        append(options("production"), "a");
+        append(options("trial").restoreTo("latest"), "trial");
+        List<Archive.Span> spans = read(Archive::spans);
+        String production = spans.getFirst().last().toString();
+        String trial = spans.getLast().last().toString();
+
+        assertThatThrownBy(() -> payloadsAfterStart(options("new").restoreTo("latest")))
+                .isInstanceOf(StartException.class)
+                .hasMessageContainingAll("several points", production, trial);
+        assertThatThrownBy(() -> payloadsAfterStart(options("new")))
+                .hasMessageContainingAll("restore-to", production, trial);
+
+        assertThatThrownBy(() -> payloadsAfterStart(options("new").restoreTo(production)))
+                .hasMessageContaining(
+                        "move the folder " + spans.getLast().last().cluster());
+
+        deleteObjectsOf(spans.getLast().last());
+        assertThat(payloadsAfterStart(options("new").restoreTo("latest"))).containsExactly("a");
+    }
+
+    @Test
+    void expiredPointDoesNotSelectAnOldTrial() throws IOException {
+        append(options("production"), "a");
+        append(options("trial").restoreTo("latest"), "trial");
+        Instant wanted = Instant.now();
+        append(options("production"), "b");
+        long index = append(options("trial"), "trial");
+        Archive.Point production = read(Archive::spans).getFirst().last();
+        append(options("production").archive(dir.resolve("unused").toString()), "c", "d", "e", "f", "g", "h");
+        deleteObjectsOf(production); // with the member's next base, the history looks as it does after an expiry
+        append(options("production"), "i");
+
+        for (String point : List.of(wanted.toString(), Long.toString(index))) {
+            assertThatThrownBy(() -> payloadsAfterStart(options("new").restoreTo(point)))
+                    .isInstanceOf(StartException.class)
+                    .hasMessageContainingAll(production.briefCluster(), "expired", "Another cluster has the point");
+        }
+    }
+
+    private void deleteObjectsOf(Archive.Point ofHistory) throws IOException {
+        for (Path object : objects("")) {
+            if (object.getParent().endsWith(ofHistory.cluster().toString())) {
+                Files.delete(object);
+            }
+        }
+    }
+
+    @Test
+    void pointBeforeSeveralRestoresNeedsNoChoice() throws IOException {
+        long index = append(options("first"), "a");
+        append(options("first"), "b");
+        append(options("second").restoreTo("latest"), "c");
+        append(options("third").restoreTo(endOfNewestHistory()), "d");
+
+        assertThat(payloadsAfterStart(options("new").restoreTo(Long.toString(index))))
+                .containsExactly("a");
+    }
+
+    @Test
+    void recoveredClusterHasAHistoryOfItsOwn() throws IOException {
         append(options("member"), "a");
         try (Recovery recovery = options("member").recovery()) {
             recovery.run();
         }
         append(options("member"), "b");
+        String recovered = read(Archive::spans).getLast().last().briefCluster();
 
-        assertThat(payloadsAfterStart(options("new").restoreTo("latest"))).containsExactly("a", "b");
+        assertThat(payloadsAfterStart(options("new").restoreTo(recovered + "@latest")))
+                .containsExactly("a", "b");
     }
 
     @Test
@@ -90,6 +153,24 @@ final class ArchiveChoiceTest extends ArchiveFixture {
         try (Member _ = options("new").restoreTo(point).start(address);
                 Member second = joiner.join(":0", address)) {
             assertThat(second.status().lastIndex()).isPositive();
+        }
+    }
+
+    @Test
+    void peerWithoutDataJoinsAlthoughItsLeftoverLatestIsAmbiguous() throws IOException {
+        append(options("old"), "a");
+        String address = ports.address();
+        append(options("first").restoreTo("latest"), "b");
+        assertThat(read(Archive::spans)).hasSize(2);
+
+        try (Member _ = options("first").restoreTo("latest").start(address);
+                Member replica = options("replica")
+                        .restoreTo("latest")
+                        .peers(address)
+                        .readReplica()
+                        .advertise(ports.address())
+                        .run()) {
+            assertThat(payloadsOf(replica)).containsExactly("a", "b");
         }
     }
 

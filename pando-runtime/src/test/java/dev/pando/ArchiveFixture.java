@@ -86,6 +86,10 @@ abstract class ArchiveFixture {
         T apply(Archive archive) throws IOException;
     }
 
+    String endOfNewestHistory() throws IOException {
+        return read(Archive::spans).getLast().last().toString();
+    }
+
     List<String> problems() throws IOException {
         return read(opened -> opened.verify(Archive.Progress.NONE));
     }

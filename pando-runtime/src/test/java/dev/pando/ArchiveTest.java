@@ -7,7 +7,6 @@ import dev.pando.testsupport.RealClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
@@ -35,7 +34,7 @@ final class ArchiveTest extends ArchiveFixture {
         RaftOptions restoring = options("new").restoreTo("latest");
         assertThat(payloadsAfterStart(restoring)).containsExactly("a", "b");
         assertThat(payloadsAfterStart(restoring)).as("after a restart").containsExactly("a", "b", "end");
-        assertThat(payloadsAfterStart(options("newer").restoreTo("latest")))
+        assertThat(payloadsAfterStart(options("newer").restoreTo(endOfNewestHistory())))
                 .as("after a second loss")
                 .containsExactly("a", "b", "end", "end");
         assertThat(read(Archive::spans))
@@ -46,7 +45,7 @@ final class ArchiveTest extends ArchiveFixture {
     }
 
     @Test
-    void allPeersRefuseAndThenRestoreTogether() {
+    void allPeersRefuseAndThenRestoreTogether() throws IOException {
         append(options("lost"), "a");
         List<String> peers = List.of(ports.address(), ports.address(), ports.address());
 
@@ -65,13 +64,15 @@ final class ArchiveTest extends ArchiveFixture {
         } finally {
             members.forEach(Member::close);
         }
-        assertThat(payloadsAfterStart(options("again").restoreTo("latest"))).containsExactly("a", "end");
+        assertThat(payloadsAfterStart(options("again").restoreTo(endOfNewestHistory())))
+                .containsExactly("a", "end");
     }
 
     private List<CompletableFuture<Member>> runAll(List<String> peers, UnaryOperator<RaftOptions> change) {
         return peers.stream()
-                .map(peer -> options("peer" + peers.indexOf(peer))
-                        .electionTimeout(Duration.ofMillis(500))
+                .map(peer -> TestOptions.shortElections()
+                        .dataDir(dir.resolve("peer" + peers.indexOf(peer)))
+                        .archive(archive().toString())
                         .peers(peers)
                         .advertise(peer))
                 .map(change)
@@ -80,7 +81,7 @@ final class ArchiveTest extends ArchiveFixture {
     }
 
     @Test
-    void pointIsNeitherIgnoredNorRestoredTwice() {
+    void pointIsNeitherIgnoredNorRestoredTwice() throws IOException {
         long good = append(options("old"), "good");
         append(options("old"), "mistake");
         String point = Long.toString(good);
@@ -92,7 +93,7 @@ final class ArchiveTest extends ArchiveFixture {
         assertThat(payloadsAfterStart(options("new").restoreTo(point))).containsExactly("good", "end");
         assertThatThrownBy(() -> options("newer").restoreTo(point).start(":0"))
                 .isInstanceOf(StartException.class)
-                .hasMessageContainingAll("has already started from the point " + point, "restore-to=latest");
+                .hasMessageContainingAll("has already started from the point " + point, endOfNewestHistory());
     }
 
     @Test

@@ -160,9 +160,11 @@ final class ArchiveCommandsTest {
         }
         assertThat(output("archive", "list", archive())).containsOnlyOnce("restored from");
         String file = dir.resolve("point.backup").toString();
-        output("archive", "backup", archive(), "--to=latest", file);
+        assertThat(cli.run("archive", "backup", archive(), "--to=latest", file)).isEqualTo(2);
+        String chosen = "--to=" + cli.err().replaceFirst("(?s).*Choose one of (\\S+) .*", "$1");
+        output("archive", "backup", archive(), chosen, file);
         assertThat(output("verify", file)).contains("is an intact backup");
-        assertThat(cli.run("archive", "export-sqlite", archive(), "--to=latest", file + ".db"))
+        assertThat(cli.run("archive", "export-sqlite", archive(), chosen, file + ".db"))
                 .isEqualTo(2);
         assertThat(cli.err()).contains("no database of the JDBC driver");
     }

@@ -111,7 +111,8 @@ final class ArchivedDatabaseTest {
         assertThatThrownBy(() -> run(url("new", ""), "SELECT 1")).hasMessageContaining("restore-to=latest");
         assertThat(run(url("new", "&date_class=TEXT&restore-to=latest"), "SELECT v FROM t"))
                 .isEqualTo("1");
-        assertThat(exported("latest", "SELECT v FROM t")).isEqualTo("1");
+        PandoDriver.stop(url("new", "&date_class=TEXT&restore-to=latest"));
+        assertThatThrownBy(() -> exported("latest", "SELECT v FROM t")).hasMessageContaining("several points");
     }
 
     @Test

@@ -64,26 +64,26 @@ public record ArchiveStart(
             String location, List<History> histories, InitialData.@Nullable Content file) {
         if (file != null) {
             return successorOf(histories, file.source(), file.trailerIndex())
-                    .map(successor -> repeated(location, "this file", successor))
+                    .map(successor -> repeated(location, histories, "this file", successor))
                     .orElse(null);
         }
         if (histories.isEmpty()) {
             return null;
         }
-        Archive.Point end = histories.getLast().newest().orElseThrow().end();
-        return REFUSED + "The data directory is empty, but the archive " + location + " has cluster " + end.cluster()
-                + " up to " + PointText.of(end.date())
-                + ". If the members' disks are lost, add restore-to=latest (--restore-to,"
+        String option = histories.size() == 1 ? "restore-to=latest" : "restore-to with one of these points";
+        return REFUSED + "The data directory is empty, but the archive " + location + " has data up to "
+                + endsOf(histories) + ". If the members' disks are lost, add " + option + " (--restore-to,"
                 + " restoreTo()). Otherwise check the data directory, or give a new cluster its own archive.";
+    }
+
+    private static String endsOf(List<History> histories) {
+        return PointText.of(histories.stream().map(History::end).toList());
     }
 
     private static @Nullable String refuseRepeat(
             String location, List<History> histories, RestoreTarget target, Archive.Point point) {
-        if (target.isMoving()) {
-            return null;
-        }
         return successorOf(histories, point.cluster(), point.index())
-                .map(successor -> repeated(location, "the point " + target.text(), successor))
+                .map(successor -> repeated(location, histories, "the point " + target.text(), successor))
                 .orElse(null);
     }
 
@@ -94,10 +94,11 @@ public record ArchiveStart(
                 .findAny();
     }
 
-    private static String repeated(String location, String origin, ClusterId successor) {
+    private static String repeated(String location, List<History> histories, String origin, ClusterId successor) {
         return REFUSED + "The archive " + location + " shows that cluster " + successor + " has already started from "
-                + origin + ", and its later writes would be missing. To continue after them, use restore-to=latest"
-                + " instead. To give them up, move the folder " + successor + " out of the archive.";
+                + origin + ", and its later writes would be missing. To give them up, move the folder " + successor
+                + " out of the archive. Otherwise set restore-to to the end of the right cluster's history: "
+                + endsOf(histories) + ".";
     }
 
     /** @throws StartException unless the member may bootstrap a cluster, from {@link #point} if there is one */

@@ -120,6 +120,11 @@ final class History {
         return pieces().stream().max(Comparator.comparingLong(Piece::lastIndex));
     }
 
+    /** Returns the last point of a history that is not empty. */
+    Archive.Point end() {
+        return newest().orElseThrow().end();
+    }
+
     /** Returns the longest chains, in index order. There is a gap between any two. */
     List<Chain> chains() {
         List<Chain> chains = new ArrayList<>();

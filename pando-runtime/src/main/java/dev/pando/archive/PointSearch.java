@@ -4,7 +4,6 @@ import dev.pando.Archive;
 import dev.pando.InvalidDataException;
 import dev.pando.core.entry.EntryKind;
 import dev.pando.core.membership.ClusterId;
-import dev.pando.internal.descent.ClusterOrigins;
 import dev.pando.internal.descent.RestoredIds;
 import java.io.IOException;
 import java.time.Instant;
@@ -14,15 +13,23 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
-/** Finds the one point that a {@link RestoreTarget} means. It never settles for an earlier one. */
+/**
+ * Finds the one point that a {@link RestoreTarget} means. It never settles for an earlier one, and never chooses among
+ * clusters: the archive cannot tell the cluster that has replaced another from a trial beside it.
+ */
 final class PointSearch {
     private final String location;
+    private final List<History> all;
+
+    /** Those that the target admits. */
     private final List<History> histories;
+
     private final RestoreTarget target;
     private final PieceReader reader;
 
     PointSearch(String location, List<History> all, RestoreTarget target, PieceReader reader) {
         this.location = location;
+        this.all = all;
         this.histories =
                 all.stream().filter(history -> target.admits(history.cluster)).toList();
         this.target = target;
@@ -41,7 +48,7 @@ final class PointSearch {
         List<Archive.Point> found = new ArrayList<>();
         for (History history : histories) {
             switch (target.position()) {
-                case RestoreTarget.Latest _ -> addIfLatest(history, found);
+                case RestoreTarget.Latest _ -> found.add(history.end());
                 case RestoreTarget.Index(long index) -> addIndex(history, index, found);
                 case RestoreTarget.Time(long dateMs) -> addTime(history, dateMs, found);
             }
@@ -55,26 +62,8 @@ final class PointSearch {
                     "The archive " + location + " does not have the point " + PointText.of(target) + ". "
                             + describeSpans(histories) + " For the end of a history, use latest.");
         }
+        requireNoExpiry(found.getFirst());
         return found.getFirst();
-    }
-
-    /** A history is superseded once a related one has begun after its end. */
-    private void addIfLatest(History history, List<Archive.Point> found) {
-        Piece newest = history.newest().orElseThrow();
-        boolean isSuperseded = histories.stream()
-                .filter(other -> !other.cluster.equals(history.cluster))
-                .anyMatch(other -> other.firstDateMs() > newest.last().dateMs() && mayBeSuccessor(other.cluster));
-        if (!isSuperseded) {
-            found.add(newest.end());
-        }
-    }
-
-    /** Returns false for a cluster that has started empty, or from elsewhere. A recovered one's id tells neither. */
-    private boolean mayBeSuccessor(ClusterId cluster) {
-        if (ClusterOrigins.wasRestored(cluster)) {
-            return histories.stream().anyMatch(source -> RestoredIds.isRestoredFrom(cluster, source.cluster));
-        }
-        return !ClusterOrigins.hasStartedEmpty(cluster);
     }
 
     private void addIndex(History history, long index, List<Archive.Point> found) throws IOException {
@@ -138,9 +127,8 @@ final class PointSearch {
     }
 
     private IllegalArgumentException ambiguous(List<Archive.Point> found) {
-        String choices = found.stream().map(PointText::of).collect(Collectors.joining(", "));
         return new IllegalArgumentException("The archive " + location + " has several points for " + target.text()
-                + ". Choose one of " + choices + ".");
+                + ". Choose one of " + PointText.of(found) + ".");
     }
 
     /** A history that has a gap at the target may be the one that was meant, even if another has the point. */
@@ -157,6 +145,46 @@ final class PointSearch {
             String other = found.isEmpty() ? "" : " Another cluster has the point, as " + found.getFirst() + ".";
             throw new InvalidDataException(problem + other);
         }
+    }
+
+    /** Retention may have deleted the target from the history that was meant, and left it in an old trial's. */
+    private void requireNoExpiry(Archive.Point found) {
+        for (History history : histories) {
+            boolean isOther = !history.cluster.equals(found.cluster());
+            if (isOther && beginsAfterTarget(history) && !descendsFrom(history.cluster, found.cluster())) {
+                throw new IllegalArgumentException("In the archive " + location + ", the point " + target.text()
+                        + " may have expired from the history of cluster " + history.cluster + ". Another cluster has"
+                        + " the point, as " + found + ". " + describeSpans(histories));
+            }
+        }
+    }
+
+    private boolean beginsAfterTarget(History history) {
+        return switch (target.position()) {
+            case RestoreTarget.Latest _ -> false;
+            case RestoreTarget.Index(long index) -> index < history.firstIndex();
+            case RestoreTarget.Time(long dateMs) -> dateMs < history.firstDateMs();
+        };
+    }
+
+    /** Returns whether the archive shows a line of restores from the ancestor to the cluster. */
+    private boolean descendsFrom(ClusterId cluster, ClusterId ancestor) {
+        ClusterId descendant = cluster;
+        while (!descendant.equals(ancestor)) {
+            Optional<ClusterId> source = sourceOf(descendant);
+            if (source.isEmpty()) {
+                return false;
+            }
+            descendant = source.get();
+        }
+        return true;
+    }
+
+    private Optional<ClusterId> sourceOf(ClusterId cluster) {
+        return all.stream()
+                .map(history -> history.cluster)
+                .filter(source -> RestoredIds.isRestoredFrom(cluster, source))
+                .findAny();
     }
 
     /** Returns an index that the target needs, if the target is within a history that lacks its point. */

@@ -4,7 +4,9 @@ import dev.pando.Archive;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** Writes points and dates for people, in the local zone, and in a form that {@link RestoreTarget} accepts. Stateless. */
 public final class PointText {
@@ -19,6 +21,10 @@ public final class PointText {
 
     public static String of(Archive.Point point) {
         return point + " (" + of(point.date()) + ")";
+    }
+
+    static String of(List<Archive.Point> points) {
+        return points.stream().map(PointText::of).collect(Collectors.joining(", "));
     }
 
     /** Adds how a time was understood, because its zone may be a surprise. */

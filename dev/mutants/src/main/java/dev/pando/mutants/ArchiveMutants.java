@@ -57,7 +57,8 @@ final class ArchiveMutants {
             Mutant.of(
                             "archive-point-is-restored-twice",
                             "A leftover restore-to brings back an old point after a second loss.",
-                            RAFT.edit("archive/ArchiveStart", "if (target.isMoving()) {", "if (true) {"))
+                            RAFT.edit(
+                                    "archive/ArchiveStart", "refuseRepeat(location, histories, target, point)", "null"))
                     .ruleTestsAlone(REAL_STARTS),
             Mutant.of(
                             "archive-misses-the-last-entries",
