@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the SQL of transactions that need several log entries, on a cluster of one with small entries. */
 @Tag("real-clock")
+@Tag("extended")
 final class LargeTransactionTest {
     private static final int ENTRY_BYTES = 64 << 10;
 

@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * member starts its next transaction without waiting for that decision. A closed {@link Gate} delays the decision.
  */
 @Tag("real-clock")
+@Tag("extended")
 final class PendingCommitsTest {
     private static final String READ = "SELECT v FROM t";
 
@@ -80,7 +81,7 @@ final class PendingCommitsTest {
     @AfterEach
     void stop() throws SQLException {
         gate.open();
-        for (Connection connection : opened) {
+        for (Connection connection : opened.reversed()) { // the first may be waiting for a later one's lock
             connection.close();
         }
         PandoDriver.stop(url);
