@@ -12,6 +12,7 @@ import dev.pando.compatibility.storage.FleetDataCheck;
 import dev.pando.compatibility.storage.MixedLogCheck;
 import dev.pando.compatibility.storage.StoredDataCheck;
 import dev.pando.compatibility.upgrade.ApplicationUpgradeCheck;
+import dev.pando.compatibility.upgrade.ArchiveUpgradeCheck;
 import dev.pando.compatibility.upgrade.DriverUpgradeCheck;
 import dev.pando.compatibility.upgrade.LockUpgradeCheck;
 import dev.pando.compatibility.upgrade.LogWorkload;
@@ -123,6 +124,7 @@ public final class Gate implements Callable<Integer> {
         checks.put("upgrade-driver", new DriverUpgradeCheck());
         checks.put("upgrade-map", new UpgradeCheck(new MapWorkload()));
         checks.put("upgrade-log", new UpgradeCheck(new LogWorkload()));
+        checks.put("upgrade-archive", new ArchiveUpgradeCheck());
         checks.put("upgrade-locks", new LockUpgradeCheck());
         checks.put("upgrade-witness", new WitnessUpgradeCheck());
         checks.put("upgrade-policy", new PolicyUpgradeCheck());
