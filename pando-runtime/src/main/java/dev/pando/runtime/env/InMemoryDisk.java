@@ -8,12 +8,12 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An in-memory disk for an ephemeral member, whose data is lost when it stops. Runs of zeros take no memory.
@@ -102,12 +102,13 @@ public final class InMemoryDisk implements Disk {
         };
     }
 
-    /** A file stored in chunks. A chunk that holds only zeros is null. */
+    /** A file stored in chunks. A chunk may end early, and the rest of it reads as zeros. */
     private static final class HeapFile implements File {
         private static final int CHUNK_BYTES = 64 << 10;
         private static final byte[] ZEROS = new byte[CHUNK_BYTES];
+        private static final byte[] EMPTY = {};
 
-        private final List<byte @Nullable []> chunks = new ArrayList<>();
+        private final List<byte[]> chunks = new ArrayList<>();
         private long size;
 
         @Override
@@ -118,7 +119,9 @@ public final class InMemoryDisk implements Disk {
                 int offset = (int) (at % CHUNK_BYTES);
                 int length = Math.min(count - done, CHUNK_BYTES - offset);
                 byte[] chunk = chunks.get((int) (at / CHUNK_BYTES));
-                target.put(chunk == null ? ZEROS : chunk, offset, length);
+                int stored = Math.clamp(chunk.length - offset, 0, length);
+                target.put(chunk, Math.min(offset, chunk.length), stored);
+                target.put(ZEROS, 0, length - stored);
                 done += length;
             }
             return count;
@@ -128,7 +131,7 @@ public final class InMemoryDisk implements Disk {
         public synchronized void write(ByteBuffer source, long position) {
             size = Math.max(size, position + source.remaining());
             while ((long) chunks.size() * CHUNK_BYTES < size) {
-                chunks.add(null);
+                chunks.add(EMPTY);
             }
             while (source.hasRemaining()) {
                 int offset = (int) (position % CHUNK_BYTES);
@@ -140,12 +143,12 @@ public final class InMemoryDisk implements Disk {
 
         private void put(ByteBuffer source, int number, int offset, int length) {
             byte[] chunk = chunks.get(number);
-            if (chunk == null) {
-                if (isZero(source, length)) {
-                    source.position(source.position() + length);
-                    return;
-                }
-                chunk = new byte[CHUNK_BYTES];
+            if (offset >= chunk.length && isZero(source, length)) {
+                source.position(source.position() + length);
+                return;
+            }
+            if (offset + length > chunk.length) {
+                chunk = Arrays.copyOf(chunk, Math.clamp(2L * chunk.length, offset + length, CHUNK_BYTES));
                 chunks.set(number, chunk);
             }
             source.get(chunk, offset, length);
@@ -173,10 +176,8 @@ public final class InMemoryDisk implements Disk {
             }
             int used = (int) (size % CHUNK_BYTES);
             if (used != 0) {
-                byte[] last = chunks.get(chunks.size() - 1);
-                if (last != null) {
-                    java.util.Arrays.fill(last, used, CHUNK_BYTES, (byte) 0);
-                }
+                byte[] last = chunks.getLast();
+                Arrays.fill(last, Math.min(used, last.length), last.length, (byte) 0);
             }
         }
 

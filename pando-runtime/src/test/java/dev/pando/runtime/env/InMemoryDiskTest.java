@@ -2,13 +2,18 @@ package dev.pando.runtime.env;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import dev.pando.core.membership.MemberId;
 import dev.pando.storage.Disk;
 import dev.pando.storage.host.HostDirectory;
 import dev.pando.storage.host.ReplicaRecord;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class InMemoryDiskTest {
@@ -47,6 +52,46 @@ class InMemoryDiskTest {
             assertThat(host.id()).isEqualTo(new MemberId(1, 2));
             assertThat(host.records()).containsExactly(kept);
             assertThat(disk.list(path)).containsExactly("catalog", "host-identity");
+        }
+    }
+
+    /** An ephemeral host has several small files for each of its groups. */
+    @Test
+    void smallFilesTakeLittleMemory() throws IOException {
+        InMemoryDisk memory = new InMemoryDisk();
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        for (int i = 0; i < 1_000; i++) {
+            memory.create(Path.of("/file-" + i)).write(ByteBuffer.wrap(new byte[] {1}), 0);
+        }
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(1_000 * 8_000);
+    }
+
+    @Test
+    void fileReadsAsAnArrayAfterRandomWritesAndTruncations() throws IOException {
+        Random random = new Random(1);
+        Disk.File file = disk.create(Path.of("file"));
+        byte[] expected = {};
+        for (int step = 0; step < 1_000; step++) {
+            int position = random.nextInt(200_000);
+            byte[] written = new byte[1 + random.nextInt(random.nextBoolean() ? 100 : 80_000)];
+            if (random.nextBoolean()) {
+                random.nextBytes(written);
+            }
+            file.write(ByteBuffer.wrap(written), position);
+            expected = Arrays.copyOf(expected, Math.max(expected.length, position + written.length));
+            System.arraycopy(written, 0, expected, position, written.length);
+            if (random.nextInt(3) == 0) {
+                expected = Arrays.copyOf(expected, random.nextInt(expected.length));
+                file.truncate(expected.length);
+            }
+
+            int from = random.nextInt(expected.length + 1);
+            ByteBuffer read = ByteBuffer.allocate(expected.length);
+            file.read(read, from);
+            assertThat(read.flip()).isEqualTo(ByteBuffer.wrap(expected, from, expected.length - from));
         }
     }
 }
