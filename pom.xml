@@ -123,6 +123,8 @@
       -Xep:ReferenceEquality -Xep:ReturnValueIgnored -Xep:SelfAssignment -Xep:StreamResourceLeak
       -Xep:StringCaseLocaleUsage -Xep:WaitNotInLoop
     </pando.lintChecks>
+    <!-- A regular expression for the paths that Error Prone skips. -->
+    <pando.lintExcluded>.*/generated-sources/.*</pando.lintExcluded>
 
     <!-- True for unpublished modules, which also get no sources and Javadoc jars. -->
     <maven.deploy.skip>false</maven.deploy.skip>
@@ -596,7 +598,7 @@
     <profile>
       <id>lint</id>
       <properties>
-        <errorprone.flags>${pando.lintChecks} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:MissingSummary:OFF -Xep:FutureReturnValueIgnored:OFF -XepOpt:NullAway:OnlyNullMarked=true</errorprone.flags>
+        <errorprone.flags>${pando.lintChecks} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:${pando.lintExcluded} -Xep:MissingSummary:OFF -Xep:FutureReturnValueIgnored:OFF -XepOpt:NullAway:OnlyNullMarked=true</errorprone.flags>
       </properties>
       <build>
         <plugins>

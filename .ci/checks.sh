@@ -56,10 +56,23 @@ changed_java() {
   echo "($names)[.]java"
 }
 
-# lint_java [COMMIT]: without a commit, runs all checks on all files. With one, Error Prone runs only the checks that
-# pom.xml names, and Spotless skips all unchanged files.
+# The checks that the last upgrade of Error Prone added or widened. They apply only to the files that were added since.
+newer_checks=(BoxingComparator ExposedPrivateType IfChainToSwitch InlineFormatString JUnitMethodInvoked
+  ListRemoveAmbiguous MixedMutabilityReturnType NotJavadoc RecordComponentOverride SystemConsoleNull ThreadPriorityCheck
+  UndefinedEquals UnnamedVariable)
+
+lint_newer_java() {
+  local upgrade files
+  upgrade=$(git log -1 --format=%H -G'<errorprone.version>' -- pom.xml)
+  files=$(git diff -M -l0 --diff-filter=A --name-only "$upgrade" -- '*.java' | paste -s -d '|' -)
+  mvn -B test-compile -Plint,full -Dspotless.check.skip "-Dpando.lintExcluded=(?!.*/($files)).*" \
+    "-Dpando.lintChecks=-XepDisableAllChecks $(printf -- '-Xep:%s ' "${newer_checks[@]}")"
+}
+
+# lint_java [COMMIT]: without a commit, runs all but the newer checks on all files. With one, Error Prone runs only the
+# checks that pom.xml names, and Spotless skips all unchanged files.
 lint_java() {
-  local changed scope=(-Dpando.lintChecks=)
+  local changed scope=("-Dpando.lintChecks=$(printf -- '-Xep:%s:OFF ' "${newer_checks[@]}")")
   if (($# > 0)); then
     changed=$(changed_java "$1")
     # Spotless's own ratchetFrom fails in a git worktree.

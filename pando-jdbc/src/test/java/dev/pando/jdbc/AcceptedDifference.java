@@ -73,7 +73,7 @@ enum AcceptedDifference {
         if (!mayHaveRolledBack || !outcome.contains("SQLITE_CONSTRAINT") || db.getAutoCommit()) {
             return;
         }
-        String unused = Outcomes.of(() -> rows(db, "BEGIN")); // fails if a transaction is open
+        String _ = Outcomes.of(() -> rows(db, "BEGIN")); // fails if a transaction is open
         String read = Outcomes.of(() -> rows(db, "SELECT count(*) FROM p"));
         if (read.contains("call rollback()")) {
             db.rollback();

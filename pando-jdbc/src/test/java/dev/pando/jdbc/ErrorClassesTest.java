@@ -119,8 +119,8 @@ final class ErrorClassesTest {
         SQLiteDialect dialect = new SQLiteDialect();
         StandardSQLExceptionConverter hibernate = new StandardSQLExceptionConverter(
                 dialect.buildSQLExceptionConversionDelegate(),
-                new SQLExceptionTypeDelegate(dialect::getViolatedConstraintNameExtractor),
-                new SQLStateConversionDelegate(dialect::getViolatedConstraintNameExtractor));
+                new SQLExceptionTypeDelegate(dialect),
+                new SQLStateConversionDelegate(dialect));
         String names = error.getSQLState() + " "
                 + (spring == null ? "none" : spring.getClass().getSimpleName()) + " "
                 + hibernate.convert(error, "task", "sql").getClass().getSimpleName();
@@ -196,7 +196,7 @@ final class ErrorClassesTest {
         Future<?> canceller = Sql.elsewhere(() -> {
             while (!hasEnded.get()) {
                 statement.cancel();
-                Thread.yield();
+                Thread.onSpinWait();
             }
             return true;
         });

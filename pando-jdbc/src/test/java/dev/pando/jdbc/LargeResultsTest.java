@@ -186,7 +186,7 @@ final class LargeResultsTest {
     private void loseLockTo(String sql) {
         ServiceClient service = SqlService.SERVICE.of(member);
         service.submit(new DriverService.Unlock(service.read(new DriverService.Holder())));
-        String unused = service.submit(new SqlService.Run(sql));
+        String _ = service.submit(new SqlService.Run(sql));
     }
 
     @ParameterizedTest
@@ -204,7 +204,7 @@ final class LargeResultsTest {
     @ParameterizedTest
     @ValueSource(strings = {REPORT, RETURNING})
     void repeatedStepWithAnotherLastRowFailsTheTransaction(String sql) throws SQLException {
-        ResultSet unused = open(sql);
+        ResultSet _ = open(sql);
         loseLockTo("UPDATE t SET v = 0 WHERE v = " + ROWS);
 
         failsWith(SERIALIZATION_FAILURE, db::commit);

@@ -32,7 +32,7 @@ final class ThrowawayFilesTest {
             Connection db = getConnection("jdbc:pando::memory:?lease=1h");
             rows(db, "CREATE TABLE t (a)");
             IO.println("opened");
-            String unused = IO.readln();
+            String _ = IO.readln();
             if (args[0].equals("exit")) {
                 Runtime.getRuntime().addShutdownHook(new Thread(() -> writeDuringExit(db)));
                 return;

@@ -96,7 +96,7 @@ final class Writer {
     private void await(Predicate<PandoClient> condition) {
         try (PandoClient client = PandoClient.connect(address)) {
             while (!condition.test(client)) {
-                Thread.yield();
+                Thread.onSpinWait();
             }
         }
     }

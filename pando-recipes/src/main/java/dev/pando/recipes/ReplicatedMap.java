@@ -40,7 +40,6 @@ import java.util.function.Consumer;
  */
 public final class ReplicatedMap {
     private static final long NO_EXPIRY = 0;
-    private static final Consumer<String> ANY_KEY = key -> {};
 
     private static final MapWatch NO_WATCH = new MapWatch() {
         @Override
@@ -57,7 +56,7 @@ public final class ReplicatedMap {
     private final Consumer<String> keyCheck;
 
     ReplicatedMap(Machine<MapCommand, MapCommand.Result> machine) {
-        this(machine, new MapReader(machine, true), ANY_KEY);
+        this(machine, new MapReader(machine, true), _ -> {});
     }
 
     private ReplicatedMap(Machine<MapCommand, MapCommand.Result> machine, MapReader reader, Consumer<String> keyCheck) {
@@ -113,7 +112,7 @@ public final class ReplicatedMap {
     public static ReplicatedMap of(ClientSession session, long number, String name) {
         Machine<MapCommand, MapCommand.Result> machine =
                 required(session, "session").machine(type(name), number);
-        return new ReplicatedMap(machine, new MapReader(machine, false), ANY_KEY);
+        return new ReplicatedMap(machine, new MapReader(machine, false), _ -> {});
     }
 
     /**

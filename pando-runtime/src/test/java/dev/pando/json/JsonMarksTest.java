@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 @Tag("extended")
 final class JsonMarksTest {
     /** JDK 17 prints this as 1.23456792E8. Later JDKs and Jackson's fast writer print 1.2345679E8. */
+    @SuppressWarnings("FloatingPointLiteralPrecision") // this is the exact value of the float
     private static final float LARGE = 123_456_792f;
 
     private static final List<Codec<Holder>> CODECS = List.of(

@@ -29,6 +29,7 @@ final class GeneratedTypes {
         import java.util.*;
         """;
 
+    @SuppressWarnings("InlineFormatString") // the text is too long to stand in an expression
     private static final String COMMON = """
         enum Size { SMALL, LARGE }
         record Choice(String name) {}

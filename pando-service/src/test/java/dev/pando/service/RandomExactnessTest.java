@@ -81,6 +81,7 @@ final class RandomExactnessTest {
             return factory.invoke(null);
         }
 
+        @SuppressWarnings("TypeParameterUnusedInFormals") // the types are generated, so callers cannot name them
         <T> T create(String role, Object argument) throws ReflectiveOperationException {
             Constructor<?> constructor = type(role).getDeclaredConstructors()[0];
             constructor.setAccessible(true);

@@ -325,8 +325,10 @@ final class OutsideEditTest {
     void fileEditAroundAGracefulStopIsNotKept(boolean isBeforeTheStop) throws Exception {
         try (SqlMember service = new SqlMember(dir, /* isTransactional= */ true)) {
             service.run("INSERT INTO t VALUES (0)");
+            int updates = 0;
             for (FileEdit edit : FileEdit.values()) {
                 service.run("UPDATE t SET v = v + 1");
+                updates++;
                 Path file = liveFile();
                 if (isBeforeTheStop) {
                     edit.applyTo(file);
@@ -338,7 +340,7 @@ final class OutsideEditTest {
 
                 service.resume();
 
-                assertThat(service.select(VALUES)).as("after %s", edit).isEqualTo(String.valueOf(edit.ordinal() + 1));
+                assertThat(service.select(VALUES)).as("after %s", edit).isEqualTo(String.valueOf(updates));
             }
         }
     }

@@ -158,7 +158,7 @@ final class WorldProperties {
     private void committedByFollower(World world, SafetyHistory history, int actor, ExploredMember follower) {
         require(announces, "LeadersCommitFirst", "A follower commits first: ", follower);
         long term = follower.core.term();
-        boolean isOwnTerm = logs.termAt(follower.log, (int) follower.core.commitIndex()) == term;
+        boolean isOwnTerm = logs.termAt(follower.log, follower.core.commitIndex()) == term;
         require(isOwnTerm, "CommitsItsOwnTerm", "A follower commits first in another term: ", follower);
         RaftCore leader = locals.get(world.members[history.leader(term) - 1]).core;
         boolean isDurable = Stream.of(

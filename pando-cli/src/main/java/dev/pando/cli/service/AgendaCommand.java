@@ -71,7 +71,7 @@ public final class AgendaCommand extends ServiceCommand {
 
     private RemoteService openAgenda() {
         RemoteService service = open(serviceName);
-        JsonNode unused = service.run(AgendaRequests.list("", 1), consistency); // fails if the service has no agenda
+        JsonNode _ = service.run(AgendaRequests.list("", 1), consistency); // fails if the service has no agenda
         return service;
     }
 
@@ -134,7 +134,7 @@ public final class AgendaCommand extends ServiceCommand {
         if (keys.isEmpty() != hasFilter()) {
             throw usageError("drop needs either keys, or --command or --outbox");
         }
-        BuiltIn unused = AgendaRequests.drop(keys, null); // rejects a mistyped key before anything is dropped
+        BuiltIn _ = AgendaRequests.drop(keys, null); // rejects a mistyped key before anything is dropped
         RemoteService service = openAgenda();
         List<String> chosen = new ArrayList<>(keys);
         if (hasFilter()) {

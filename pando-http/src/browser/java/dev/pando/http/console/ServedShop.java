@@ -13,6 +13,7 @@ import java.util.concurrent.CountDownLatch;
 
 /** A member that serves the shop of {@code examples/shop}. Its emails stay in the outbox until it closes. */
 final class ServedShop implements AutoCloseable {
+    @SuppressWarnings("ImmutableEnumChecker") // handlers are immutable
     enum Storage {
         TABLES(TableShop.HANDLERS),
         SQLITE(SqlShop.HANDLERS);

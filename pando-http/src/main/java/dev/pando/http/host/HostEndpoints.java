@@ -23,7 +23,7 @@ import java.util.TreeMap;
 /**
  * The endpoints for a host's status, its list of groups and its health probes. None of them wakes an idle group.
  *
- * <p>The counts in {@code hosts} include only groups with a replica here, and {@code unreachable} only those that this
+ * <p>The counts in the list of hosts include only groups with a replica here, and {@code unreachable} only those that this
  * host leads. An unused connection closes, so a healthy host may not be {@code connected}.
  */
 record HostEndpoints(Host host, GroupApis groups) {

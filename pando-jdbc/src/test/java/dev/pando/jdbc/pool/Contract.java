@@ -23,7 +23,7 @@ record Contract(Database database) {
 
     private static final List<Step> ENDINGS = List.of(Step.CLOSE_STATEMENTS, Step.ROLL_BACK, Step.RETURN);
 
-    /** @param parts the column {@code part} of the request's stored rows, in ascending order */
+    /** @param parts the part numbers of the request's stored rows, in ascending order */
     void checkRows(Request request, List<Integer> parts) {
         List<Integer> whole =
                 IntStream.range(0, request.plan.work().rows).boxed().toList();

@@ -53,6 +53,7 @@ record Plan(int id, Work work, Fault fault, int faultyStep, Timing timing, int s
         /** How many rows the work stores if it commits. */
         final int rows;
 
+        @SuppressWarnings("ImmutableEnumChecker") // the list is unmodifiable
         final List<Step> steps;
 
         Work(int rows, Step... steps) {

@@ -83,8 +83,9 @@ final class PoolFaultsTest {
         for (Database database : Database.values()) {
             for (Threads threads : Threads.values()) {
                 for (int seed : Sweep.seeds(SEEDS, /* sampledCount= */ 1)) {
-                    cases.add(Arguments.of(database, /* autoCommit= */ true, threads, FIRST_SEED + seed));
-                    cases.add(Arguments.of(database, /* autoCommit= */ false, threads, FIRST_SEED + seed));
+                    for (boolean autoCommit : List.of(true, false)) {
+                        cases.add(Arguments.of(database, autoCommit, threads, FIRST_SEED + seed));
+                    }
                 }
             }
         }

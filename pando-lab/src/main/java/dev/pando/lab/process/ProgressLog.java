@@ -18,6 +18,7 @@ public final class ProgressLog {
         return Duration.ofNanos(System.nanoTime() - startNs);
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // this module does not depend on Error Prone's annotations
     public void print(String format, Object... values) {
         String text = String.format(Locale.ROOT, format, values);
         String line = String.format(Locale.ROOT, "%6.1f s  %s", sinceStart().toMillis() / 1000.0, text);

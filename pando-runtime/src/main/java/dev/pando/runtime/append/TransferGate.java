@@ -33,7 +33,7 @@ final class TransferGate {
             ticksLeft = maxTicks;
         }
         transfers.add(transfer);
-        boolean unused = source.windDownSideTasks();
+        boolean _ = source.windDownSideTasks();
         if (!source.hasHadSideTasks()) {
             open();
         }

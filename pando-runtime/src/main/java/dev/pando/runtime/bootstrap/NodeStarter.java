@@ -75,7 +75,7 @@ final class NodeStarter {
         boolean resumed =
                 (identity.state() == Identity.State.ESTABLISHED && !joining) || (joining && intent == Intent.RESUME);
         if (resumed || isTogether) {
-            CompletableFuture<?> unused = resources.voting().whenComplete((done, failure) -> {
+            CompletableFuture<?> _ = resources.voting().whenComplete((done, failure) -> {
                 if (failure != null) {
                     participating.completeExceptionally(failure);
                     node.loop().execute(() -> node.fail(failure)); // no caller is waiting to see this failure
@@ -91,7 +91,7 @@ final class NodeStarter {
             node.loop().execute(checked);
         }
         if (isUnfinished) {
-            CompletableFuture<?> unused =
+            CompletableFuture<?> _ =
                     member.closed().whenComplete((done, failure) -> Futures.complete(participating, null, failure));
             return resumed ? participating : participating.thenCompose(done -> resources.voting());
         }

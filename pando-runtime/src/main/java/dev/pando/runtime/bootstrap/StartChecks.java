@@ -46,7 +46,7 @@ final class StartChecks {
                 .filter(server -> !server.id().equals(node.self()))
                 .map(Server::address)
                 .toList();
-        CompletableFuture<?> unused = environment
+        CompletableFuture<?> _ = environment
                 .screen(peers)
                 .thenRun(() -> node.loop().execute(() -> {
                     RollbackCheck check = environment.rollbackCheck();

@@ -334,6 +334,7 @@ public final class StateMachineRunner implements CommandResultSource, MachineHea
     }
 
     /** Called by any thread. */
+    @Override
     public long appliedIndex() {
         return indexWaiters.highestApplied();
     }

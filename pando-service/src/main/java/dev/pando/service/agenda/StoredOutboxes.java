@@ -1,7 +1,6 @@
 package dev.pando.service.agenda;
 
 import dev.pando.QuotaExceededException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -87,11 +86,9 @@ public final class StoredOutboxes {
         for (Map.Entry<String, String> row : list(FAILURES, outbox, firstNumber - 1, lastNumber, Integer.MAX_VALUE)) {
             failures.put(numberIn(row.getKey()), row.getValue());
         }
-        List<Waiting> messages = new ArrayList<>();
-        for (Map.Entry<String, String> row : found) {
-            messages.add(messageOf(row, failures.get(numberIn(row.getKey()))));
-        }
-        return messages;
+        return found.stream()
+                .map(row -> messageOf(row, failures.get(numberIn(row.getKey()))))
+                .toList();
     }
 
     private List<Map.Entry<String, String>> list(

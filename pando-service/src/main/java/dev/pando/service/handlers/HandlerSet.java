@@ -76,7 +76,7 @@ public record HandlerSet<W, V>(
     }
 
     public HandlerSet<W, V> withJob(Job added) {
-        RequestType unused = service.declarations().request(added.command().getClass());
+        RequestType _ = service.declarations().request(added.command().getClass());
         if (jobs.stream().anyMatch(job -> job.id().equals(added.id()))) {
             throw new IllegalArgumentException("The job '" + added.id() + "' needs an id of its own.");
         }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record IndexEntries<K, V>(IndexDefinition<K, V> index, KeyCodec<Object> keys, KeyShape shape) {
     /** The value of every entry. A stored value is JSON. */
+    @SuppressWarnings("MutablePublicArray") // only Pando's modules see it, and all rows share their arrays
     public static final byte[] VALUE = {'1'};
 
     /** Encodes the keys as the stored entries do, unless those have another type. */

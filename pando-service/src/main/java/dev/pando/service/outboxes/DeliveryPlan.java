@@ -118,7 +118,7 @@ final class DeliveryPlan {
         if (nowMs >= passAtMs) {
             messages.addAll(continuePass(stored, limit, nowMs));
         }
-        return messages;
+        return List.copyOf(messages);
     }
 
     private List<Waiting> noteNew(List<Waiting> messages) {

@@ -107,7 +107,7 @@ final class DeliveryRound implements SideTask {
 
     private synchronized void end(Waiting message, @Nullable Throwable failure) {
         running = null;
-        boolean unused = Thread.interrupted(); // a delivery that restores its interrupt must not fail the next one
+        boolean _ = Thread.interrupted(); // a delivery that restores its interrupt must not fail the next one
         boolean mayBeDueToInterrupt = failure != null && order == Order.CANCEL;
         if (!mayBeDueToInterrupt) {
             attempted.add(new Attempted(message, failure));

@@ -237,6 +237,6 @@ public final class Schedules<W, V> implements Deadlines<W, V> {
             throw new IllegalStateException(
                     "The " + type + " needs version " + type.requiredVersion(command) + ", which is not active yet.");
         }
-        Object unused = handlers.ofCommand(type).handle(state, command, context);
+        Object _ = handlers.ofCommand(type).handle(state, command, context);
     }
 }

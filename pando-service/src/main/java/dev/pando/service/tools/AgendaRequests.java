@@ -49,7 +49,7 @@ public final class AgendaRequests {
         ObjectNode arguments = ExactJson.object().put("command", command);
         ArrayNode array = arguments.putArray("keys");
         for (String key : keys) {
-            AgendaListing.Key unused = AgendaListing.parse(key);
+            AgendaListing.Key _ = AgendaListing.parse(key);
             array.add(key);
         }
         return new BuiltIn(DROP, arguments);

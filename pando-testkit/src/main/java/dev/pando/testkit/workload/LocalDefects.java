@@ -23,7 +23,6 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -52,7 +51,7 @@ public final class LocalDefects {
     private boolean hasBegun;
 
     /** The operator's latest request to replace the state, for each run of a member. */
-    private final Map<LocalMember, CompletableFuture<?>> replacements = new IdentityHashMap<>();
+    private final IdentityHashMap<LocalMember, CompletableFuture<?>> replacements = new IdentityHashMap<>();
 
     /**
      * Whether any member has been made to diverge in this run. A member without a defect may then halt too: a learner

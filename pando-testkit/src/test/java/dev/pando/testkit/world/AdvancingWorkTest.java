@@ -51,7 +51,7 @@ final class AdvancingWorkTest extends EvaluationScenario {
     }
 
     private void applyOneCommand() {
-        var unused = submit(second, "a");
+        var _ = submit(second, "a");
         cluster.runFor(1_000); // returns only after the work
         cluster.runFor(5_000);
     }
@@ -97,7 +97,7 @@ final class AdvancingWorkTest extends EvaluationScenario {
         work = () -> advance(/* steps= */ 5, /* stepMs= */ 100);
 
         for (int i = 0; i < 40; i++) {
-            var unused = submit(second, "a");
+            var _ = submit(second, "a");
         }
         cluster.runFor(30_000);
 

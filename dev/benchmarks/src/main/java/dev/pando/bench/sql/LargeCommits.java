@@ -130,7 +130,7 @@ public final class LargeCommits implements AutoCloseable {
         while (buildMs < INDEX_MS) {
             Children.ask(writer, "DROP INDEX IF EXISTS by_name");
             Children.ask(writer, "INSERT INTO customers SELECT mail, name, photo FROM customers");
-            Report unused = report();
+            Report _ = report();
             Children.ask(writer, "BEGIN");
             buildMs = millis(writer, "CREATE INDEX by_name ON customers (name, mail)");
             long commitMs = millis(writer, "COMMIT");

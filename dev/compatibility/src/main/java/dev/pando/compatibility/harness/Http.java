@@ -13,8 +13,6 @@ import java.util.concurrent.TimeoutException;
 
 /** Sends requests to one member's HTTP server. */
 public final class Http {
-    private static final String EVENT_DATA = "data:";
-
     private final HttpClient client = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .proxy(HttpClient.Builder.NO_PROXY)

@@ -110,7 +110,7 @@ public final class MemberLinks {
         if (link == null || link.hasEnded()) {
             link = new MemberLink(address);
             links.put(address, link);
-            Connection unused = Objects.requireNonNull(transport).connect(address, Hello.client(cluster), link);
+            Connection _ = Objects.requireNonNull(transport).connect(address, Hello.client(cluster), link);
         }
         return link;
     }

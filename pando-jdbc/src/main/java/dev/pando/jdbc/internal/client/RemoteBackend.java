@@ -291,7 +291,7 @@ public final class RemoteBackend extends StandInBackend {
 
     @Override
     public void optimize(int mask) throws SQLException {
-        boolean unused = call(Operation.OPTIMIZE, transaction.startWrite(), out -> out.putInt(mask), _ -> true);
+        boolean _ = call(Operation.OPTIMIZE, transaction.startWrite(), out -> out.putInt(mask), _ -> true);
     }
 
     @Override
@@ -324,7 +324,7 @@ public final class RemoteBackend extends StandInBackend {
 
     @Override
     public void lockForWriting() throws SQLException {
-        boolean unused = call(Operation.LOCK, Request.EMPTY, _ -> true);
+        boolean _ = call(Operation.LOCK, Request.EMPTY, _ -> true);
     }
 
     @Override
@@ -358,7 +358,7 @@ public final class RemoteBackend extends StandInBackend {
     /** Only a transaction without writes ends here, so it violates no constraint. */
     @Override
     public void commit() throws SQLException {
-        SQLException unused = checkAndCommit();
+        SQLException _ = checkAndCommit();
     }
 
     @Override

@@ -108,8 +108,7 @@ final class RemoteRows implements RowStream, Overflow.Source {
         session.limits.limitCall(timeoutSeconds);
         session.limits.requireNotStopped();
         try {
-            boolean unused =
-                    session.call(Operation.FETCH, ClientSession.Risk.NONE, out -> out.putLong(number), _ -> true);
+            boolean _ = session.call(Operation.FETCH, ClientSession.Risk.NONE, out -> out.putLong(number), _ -> true);
         } catch (SQLException e) {
             throw afterCommit(e);
         }

@@ -99,7 +99,7 @@ final class RemoteTransaction {
             return;
         }
         state = State.NONE;
-        boolean unused = session.call(Operation.ROLLBACK, ClientSession.Risk.NONE, out -> out.putFlag(true), _ -> true);
+        boolean _ = session.call(Operation.ROLLBACK, ClientSession.Risk.NONE, out -> out.putFlag(true), _ -> true);
     }
 
     /**

@@ -58,7 +58,7 @@ final class StagedSender {
 
     /** Stops the members' preparations. If the command is lost, the next change of the lock does so. */
     private void abandon() {
-        CompletableFuture<?> unused = database.client.submitAsync(new DriverService.Unstage(proposal.tag()));
+        CompletableFuture<?> _ = database.client.submitAsync(new DriverService.Unstage(proposal.tag()));
     }
 
     private boolean sendChunks(Spool changes) throws SQLException {
@@ -96,7 +96,7 @@ final class StagedSender {
             environment.schedule(
                     Math.clamp(waitedNanos / WAIT_PER_PAUSE, MIN_PAUSE_NANOS, MAX_PAUSE_NANOS),
                     () -> pause.complete(true));
-            boolean unused = database.await(pause, limits, touch);
+            boolean _ = database.await(pause, limits, touch);
             Verdict verdict = database.await(
                     database.client.submitAsync(new DriverService.Verify(proposal.tag())), limits, touch);
             if (verdict != Verdict.PREPARING) {

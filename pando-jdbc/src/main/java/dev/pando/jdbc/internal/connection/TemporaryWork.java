@@ -90,7 +90,7 @@ final class TemporaryWork {
         if (pinned != null) {
             return run(step);
         }
-        Head unused = pin();
+        Head _ = pin();
         try {
             return run(step);
         } finally {
@@ -227,7 +227,7 @@ final class TemporaryWork {
         TemporarySchema drafted = new TemporarySchema(pool, draft);
         TemporarySchema kept = new TemporarySchema(next.pool(), next);
         drafted.requireMovable();
-        Head unused = next.begin(new Recording.State(/* hasForeignKeys= */ false, 0, 0, 0));
+        Head _ = next.begin(new Recording.State(/* hasForeignKeys= */ false, 0, 0, 0));
         kept.dropAll(); // the draft may have been repeated
         drafted.copyTo(kept);
         next.commit();

@@ -36,7 +36,7 @@ final class RequiredLibraries {
     private static void checkJackson() {
         try {
             JacksonVersion.check();
-            Object unused = new ObjectMapper().valueToTree(List.of()); // links Jackson's three jars with each other
+            Object _ = new ObjectMapper().valueToTree(List.of()); // links Jackson's three jars with each other
         } catch (LinkageError e) {
             throw new IllegalStateException(
                     "Pando cannot load Jackson 2. Add jackson-databind, with the jackson-core and jackson-annotations"

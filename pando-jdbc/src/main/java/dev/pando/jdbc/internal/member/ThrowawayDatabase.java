@@ -213,7 +213,7 @@ final class ThrowawayDatabase implements UrlDatabase {
         Run started = new Run(directory, member, new HashSet<>());
         run = started;
         // The application may close the member itself. This action also keeps a running database in BY_NAME.
-        CompletableFuture<?> unused = member.closed().whenCompleteAsync((done, failure) -> endIfCurrent(started));
+        CompletableFuture<?> _ = member.closed().whenCompleteAsync((done, failure) -> endIfCurrent(started));
         return started;
     }
 

@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServedConnection {
     private static final List<Setting> SETTINGS = List.of(Setting.values());
-    private static final Runnable NOTHING = () -> {};
 
     final DriverBackend backend;
 
@@ -194,7 +193,7 @@ final class ServedConnection {
         return () -> {
             beforeRead();
             try {
-                return results.of(backend.describe(call), NOTHING);
+                return results.of(backend.describe(call), () -> {});
             } catch (RuntimeException e) { // sqlite-jdbc checks few arguments
                 throw new SQLException(
                         call.method().getName() + " has failed: " + Objects.requireNonNullElse(e.getCause(), e),
@@ -245,7 +244,7 @@ final class ServedConnection {
     }
 
     private Response responseOf(List<WriteOutcome> outcomes, @Nullable Rows rows) {
-        Response ofRows = results.of(rows, NOTHING);
+        Response ofRows = results.of(rows, () -> {});
         return () -> {
             out.putInt(outcomes.size());
             for (WriteOutcome outcome : outcomes) {

@@ -58,7 +58,7 @@ final class Preparation implements Drafter {
 
     void run() {
         try {
-            Optional<Boolean> unused = writer.lendTo(this, new Chain(List.of(), staged.base()), (_, beneath, _) -> {
+            Optional<Boolean> _ = writer.lendTo(this, new Chain(List.of(), staged.base()), (_, beneath, _) -> {
                 if (isCancelled || !beneath.tip().equals(staged.base())) {
                     throw new Stopped();
                 }

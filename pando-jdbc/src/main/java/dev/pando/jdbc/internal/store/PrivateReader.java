@@ -262,7 +262,7 @@ public final class PrivateReader implements Backend, AutoCloseable {
 
     @Override
     public void commit() throws SQLException {
-        boolean unused = read(() -> {
+        boolean _ = read(() -> {
             runUninterrupted(() -> link.execute("COMMIT"));
             return true;
         });

@@ -186,6 +186,7 @@ public final class MachineReader {
     }
 
     /** Fails the local waits that need a cleanup, because the member is closing. Completes after the cleanup. */
+    @SuppressWarnings("UndefinedEquals") // a CompletableFuture is equal only to itself
     public CompletableFuture<?> abandonLocalWaits() {
         Map<CompletableFuture<?>, MachineQuery<?>> waits = new LinkedHashMap<>();
         synchronized (pending) {

@@ -147,7 +147,7 @@ public final class Spool implements AutoCloseable {
         RandomAccessFile opened = new RandomAccessFile(created.toFile(), "rw");
         file = opened;
         path = created;
-        boolean unused = created.toFile().delete(); // so that a crash leaves nothing; Windows allows it only later
+        boolean _ = created.toFile().delete(); // so that a crash leaves nothing; Windows allows it only later
         return opened;
     }
 
@@ -179,6 +179,6 @@ public final class Spool implements AutoCloseable {
         } catch (IOException e) {
             // The content is no longer needed.
         }
-        boolean unused = Objects.requireNonNull(path).toFile().delete();
+        boolean _ = Objects.requireNonNull(path).toFile().delete();
     }
 }

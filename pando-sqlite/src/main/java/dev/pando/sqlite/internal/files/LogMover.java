@@ -59,7 +59,7 @@ final class LogMover implements AutoCloseable {
     void move(Link link) {
         moving.lock();
         try {
-            boolean unused = links.whileMovingLog(() -> moveRest(link));
+            boolean _ = links.whileMovingLog(() -> moveRest(link));
         } finally {
             moving.unlock();
         }

@@ -149,7 +149,7 @@ final class LargeLogTest {
 
     @Test
     void closingEndsAThreadThatWaitsForAQuery() throws Exception {
-        ConcurrentQueryable.Read<String> unused = database.beginRead(db -> rows(db, COUNT));
+        ConcurrentQueryable.Read<String> _ = database.beginRead(db -> rows(db, COUNT));
         commitLargeRecords();
         awaitFailedAttempt();
 
