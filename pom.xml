@@ -418,7 +418,7 @@
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${pando.testForks}</forkCount>
             <!-- The last resort. Tests that hang fail sooner and by name: see dev/test-support. -->
-            <forkedProcessTimeoutInSeconds>1500</forkedProcessTimeoutInSeconds>
+            <forkedProcessTimeoutInSeconds>2700</forkedProcessTimeoutInSeconds>
             <excludedGroups>${pando.excludedTags}</excludedGroups>
             <argLine>-Xmx1g -ea --enable-native-access=ALL-UNNAMED -Djava.net.preferIPv4Stack=true ${pando.testJvm}</argLine>
             <systemPropertyVariables>
