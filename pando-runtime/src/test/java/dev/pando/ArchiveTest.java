@@ -274,7 +274,7 @@ final class ArchiveTest extends ArchiveFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", " ", "s3:/bucket/shop", "s3:bucket", "~/archive"})
+    @ValueSource(strings = {"", " ", "-", "s3:/bucket/shop", "s3:bucket", "~/archive"})
     void mistypedLocationDoesNotBecomeADirectory(String location) {
         assertThatThrownBy(() -> Raft.options().archive(location)).isInstanceOf(IllegalArgumentException.class);
     }

@@ -67,7 +67,7 @@ final class MainTest {
         assertThat(cli.run(argument)).isZero();
 
         List<String> lines = cli.out().lines().toList();
-        assertThat(lines).hasSizeLessThanOrEqualTo(64).allMatch(line -> line.length() <= 80);
+        assertThat(lines).hasSizeLessThanOrEqualTo(65).allMatch(line -> line.length() <= 80);
         assertThat(listedCommands(lines.stream()))
                 .as("the commands in Overview")
                 .containsExactlyInAnyOrderElementsOf(

@@ -27,6 +27,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
@@ -52,8 +53,7 @@ final class StandardStreamArgumentsTest {
         List<String> lines = new ArrayList<>();
         for (CommandSpec command : commands(root).toList()) {
             for (ArgSpec argument : paths(command)) {
-                String flag = argument instanceof OptionSpec option ? " " + option.longestName() : "";
-                lines.add(name(command) + flag + " -");
+                lines.add(name(command) + wordsBefore(argument) + " -");
             }
         }
 
@@ -141,6 +141,14 @@ final class StandardStreamArgumentsTest {
         boolean hasPathType =
                 Stream.of(argument.auxiliaryTypes()).anyMatch(type -> type == Path.class || type == File.class);
         return hasPathLabel || hasPathType;
+    }
+
+    /** Returns an option's name, or a value for each earlier positional parameter. */
+    private static String wordsBefore(ArgSpec argument) {
+        if (argument instanceof OptionSpec option) {
+            return " " + option.longestName();
+        }
+        return " other".repeat(((PositionalParamSpec) argument).index().min());
     }
 
     private static String name(CommandSpec command) {

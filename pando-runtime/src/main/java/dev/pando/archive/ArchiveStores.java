@@ -40,6 +40,9 @@ public final class ArchiveStores {
         if (location.isBlank()) {
             throw new IllegalArgumentException("The archive's location is empty. " + FORMS);
         }
+        if (location.equals("-")) {
+            throw new IllegalArgumentException("An archive cannot be standard input or output. " + FORMS);
+        }
         if (location.startsWith("~")) {
             throw new IllegalArgumentException(
                     "The archive's location begins with ~, which only a shell expands. Use the full path.");
