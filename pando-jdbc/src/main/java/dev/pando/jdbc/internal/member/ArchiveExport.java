@@ -135,7 +135,7 @@ public final class ArchiveExport {
     private static void replay(ReplaySource source, Path scratch, Use use) throws IOException, SQLException {
         AtomicReference<@Nullable DriverStore> opened = new AtomicReference<>();
         DriverProvider provider =
-                new DriverProvider(DriverService.SERVICE, DriverUrl.DEFAULTS, opened::set, source::level);
+                new DriverProvider(DriverService.SERVICE, DriverUrl.defaults(), opened::set, source::level);
         RaftOptions options = DriverService.SERVICE.transactional(provider).register(Raft.options());
         MachineDirectories directories = new MachineDirectories(new FileDisk(), /* group= */ null, scratch);
         try (BackupReplay replay = new BackupReplay(source, OptionsConverter.toNodeOptions(options), directories)) {

@@ -24,9 +24,6 @@ import java.util.stream.Stream;
 public record DriverUrl(Location location, Map<String, String> member, ConnectionOptions connection) {
     public static final String PREFIX = "jdbc:pando:";
 
-    /** As in sqlite-jdbc, foreign keys are off. */
-    static final DatabaseOptions DEFAULTS = DatabaseOptions.DEFAULT.withForeignKeys(false);
-
     /** Spring leaves a placeholder in a URL if it has no value for it. */
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}]*}");
 
@@ -37,6 +34,11 @@ public record DriverUrl(Location location, Map<String, String> member, Connectio
     public sealed interface Location permits Directory, MemoryName, RemoteDatabase {}
 
     private record Directory(Path path) implements Location {}
+
+    /** As in sqlite-jdbc, foreign keys are off. A constant would load that library before {@link #parse} checks it. */
+    static DatabaseOptions defaults() {
+        return DatabaseOptions.DEFAULT.withForeignKeys(false);
+    }
 
     /** @throws IllegalStateException if the URL is that of a throwaway database or of a client */
     public Path directory() {
@@ -87,7 +89,7 @@ public record DriverUrl(Location location, Map<String, String> member, Connectio
             options.forEach(DriverUrl::requireUnit);
             RemoteDatabase remote = RemoteDatabase.takeFrom(path, options);
             String reported = UrlPrefixes.REPORTED + PASSWORD.matcher(rest).replaceAll("");
-            return new DriverUrl(remote, Map.of(), ConnectionOptions.parse(reported, options, DEFAULTS));
+            return new DriverUrl(remote, Map.of(), ConnectionOptions.parse(reported, options, defaults()));
         }
         Optional<MemoryName> memory = MemoryName.parse(path, parameters, options);
         Location location = memory.isPresent() ? memory.get() : new Directory(UrlDirectory.parse(path));
@@ -98,7 +100,8 @@ public record DriverUrl(Location location, Map<String, String> member, Connectio
             MemoryName.removeOwn(options);
             ThrowawayDatabase.requireSupported(member.keySet());
         }
-        return new DriverUrl(location, member, ConnectionOptions.parse(UrlPrefixes.REPORTED + rest, options, DEFAULTS));
+        return new DriverUrl(
+                location, member, ConnectionOptions.parse(UrlPrefixes.REPORTED + rest, options, defaults()));
     }
 
     /** Returns an object that is equal for all spellings of an option's value. */
