@@ -61,11 +61,12 @@ newer_checks=(BoxingComparator ExposedPrivateType IfChainToSwitch InlineFormatSt
   ListRemoveAmbiguous MixedMutabilityReturnType NotJavadoc RecordComponentOverride SystemConsoleNull ThreadPriorityCheck
   UndefinedEquals UnnamedVariable)
 
+# Error Prone can only exclude files, and all their paths would exceed the size of an argument, so this lists names.
 lint_newer_java() {
-  local upgrade files
+  local upgrade older
   upgrade=$(git log -1 --format=%H -G'<errorprone.version>' -- pom.xml)
-  files=$(git diff -M -l0 --diff-filter=A --name-only "$upgrade" -- '*.java' | paste -s -d '|' -)
-  mvn -B test-compile -Plint,full -Dspotless.check.skip "-Dpando.lintExcluded=(?!.*/($files)).*" \
+  older=$(git ls-tree -r --name-only "$upgrade" | sed -n 's|.*/\([^/]*\)\.java$|\1|p' | sort -u | paste -s -d '|' -)
+  mvn -B test-compile -Plint,full -Dspotless.check.skip "-Dpando.lintExcluded=.*/($older)[.]java" \
     "-Dpando.lintChecks=-XepDisableAllChecks $(printf -- '-Xep:%s ' "${newer_checks[@]}")"
 }
 

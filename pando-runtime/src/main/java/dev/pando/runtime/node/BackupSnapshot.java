@@ -37,7 +37,7 @@ final class BackupSnapshot {
             return;
         }
         CompletableFuture<Void> ended = new CompletableFuture<>();
-        CompletableFuture<?> unused = ended.thenRun(() -> node.loop().execute(then));
+        CompletableFuture<?> _ = ended.thenRun(() -> node.loop().execute(then));
         node.loop().schedule(TIMEOUT_NANOS, () -> giveUp(ended));
         takeOnceApplied(runner, node.core().possiblyCommittedIndex(), ended);
     }
@@ -54,7 +54,7 @@ final class BackupSnapshot {
         } else if (runner.appliedIndex() < index) {
             node.loop().schedule(POLL_NANOS, () -> takeOnceApplied(runner, index, ended));
         } else {
-            CompletableFuture<?> unused =
+            CompletableFuture<?> _ =
                     runner.snapshots().takeBeforeReplay().whenComplete((taken, failure) -> ended.complete(null));
         }
     }

@@ -208,7 +208,7 @@ public final class MemberDatabase {
         CompletableFuture<Boolean> barrier = barriers.join();
         try {
             first.run();
-            boolean unused = await(barrier, limits, () -> {});
+            boolean _ = await(barrier, limits, () -> {});
         } catch (SQLException e) {
             barriers.leave(barrier);
             throw e;
@@ -236,7 +236,7 @@ public final class MemberDatabase {
     private void awaitDone(CompletableFuture<?> call, CallLimits limits, Runnable meanwhile) throws SQLException {
         Thread thread = Thread.currentThread();
         Deadlines deadlines = Deadlines.of(limits.caller(), environment.nowNanos());
-        CompletableFuture<?> unused = call.whenComplete((value, failure) -> environment.unpark(thread));
+        CompletableFuture<?> _ = call.whenComplete((value, failure) -> environment.unpark(thread));
         limits.await(stop -> {
             meanwhile.run();
             if (call.isDone()) {
@@ -272,7 +272,7 @@ public final class MemberDatabase {
 
     /** If the report is lost, the leader only waits a little longer. */
     private void reportPrepared(long tag) {
-        CompletableFuture<?> unused = client.submitAsync(
+        CompletableFuture<?> _ = client.submitAsync(
                 new DriverService.Prepared(tag, view.member().self().address()));
     }
 
