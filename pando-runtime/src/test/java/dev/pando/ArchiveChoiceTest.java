@@ -110,11 +110,44 @@ final class ArchiveChoiceTest extends ArchiveFixture {
         }
     }
 
+    @Test
+    void expiredPointDoesNotSelectAnAncestorThatKeptRunning() throws IOException {
+        append(options("old"), "a");
+        append(options("production").restoreTo("latest"), "b");
+        append(options("old"), "abandoned");
+        Instant wanted = Instant.now();
+        append(options("old"), "abandoned");
+        Archive.Point production = read(Archive::spans).getLast().last();
+        expire(production, options("production"));
+
+        assertThatThrownBy(() -> payloadsAfterStart(options("new").restoreTo(wanted.toString())))
+                .isInstanceOf(StartException.class)
+                .hasMessageContainingAll(production.briefCluster(), "expired", "Another cluster has the point");
+    }
+
+    /** Leaves a history as retention does: a later base has replaced all its present objects. */
+    private void expire(Archive.Point ofHistory, RaftOptions member) throws IOException {
+        append(member, "expired");
+        List<Path> expired = objectsOf(ofHistory, "");
+        for (Path base : objectsOf(ofHistory, ".backup.gz")) {
+            Files.delete(base);
+        }
+        append(member, "kept");
+        for (Path object : expired) {
+            Files.deleteIfExists(object);
+        }
+    }
+
+    private List<Path> objectsOf(Archive.Point ofHistory, String extension) throws IOException {
+        return objects(extension).stream()
+                .filter(object ->
+                        object.getParent().endsWith(ofHistory.cluster().toString()))
+                .toList();
+    }
+
     private void deleteObjectsOf(Archive.Point ofHistory) throws IOException {
-        for (Path object : objects("")) {
-            if (object.getParent().endsWith(ofHistory.cluster().toString())) {
-                Files.delete(object);
-            }
+        for (Path object : objectsOf(ofHistory, "")) {
+            Files.delete(object);
         }
     }
 

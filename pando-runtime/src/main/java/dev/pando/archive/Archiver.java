@@ -209,7 +209,8 @@ public final class Archiver {
             bases.backOff();
         }
         boolean isGap = !history.bases.isEmpty();
-        bases.uploadRequired(state, newestIndex(), this::onUploaded);
+        Piece.Kind kind = history.pieces().isEmpty() ? Piece.Kind.FIRST_BASE : Piece.Kind.BASE;
+        bases.uploadRequired(state, kind, newestIndex(), this::onUploaded);
         if (isGap) {
             log.warn("The archive continues after a gap, with a full copy up to entry {}.", newestIndex());
         }

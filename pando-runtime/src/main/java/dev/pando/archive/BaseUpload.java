@@ -59,10 +59,10 @@ final class BaseUpload implements AutoCloseable {
     }
 
     /** @param onRead receives the sizes of what is read from the member */
-    Piece putInto(ArchiveStore store, LongConsumer onRead) throws IOException {
+    Piece putInto(ArchiveStore store, Piece.Kind kind, LongConsumer onRead) throws IOException {
         AtomicLong bytes = new AtomicLong();
-        store.put(Piece.base(state.cluster(), last, 0).name(), out -> bytes.set(writeTo(out, onRead)));
-        return Piece.base(state.cluster(), last, bytes.get());
+        store.put(Piece.base(kind, state.cluster(), last, 0).name(), out -> bytes.set(writeTo(out, onRead)));
+        return Piece.base(kind, state.cluster(), last, bytes.get());
     }
 
     /** Returns the number of bytes written. */

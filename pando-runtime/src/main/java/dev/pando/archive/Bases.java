@@ -74,10 +74,11 @@ final class Bases {
      *
      * @param onUploaded runs while the member still keeps the entries after the base
      */
-    void uploadRequired(ArchivedLog.State state, long minIndex, Consumer<Piece> onUploaded) throws IOException {
+    void uploadRequired(ArchivedLog.State state, Piece.Kind kind, long minIndex, Consumer<Piece> onUploaded)
+            throws IOException {
         long index = Math.max(minIndex, member.dates().termStartIndex());
         try (BaseUpload base = BaseUpload.open(member, waiter, state, index)) {
-            onUploaded.accept(base.putInto(store, bytes -> {}));
+            onUploaded.accept(base.putInto(store, kind, bytes -> {}));
             requiredFailure = null;
         } catch (IOException e) {
             stepsToSkip = requiredFailure == null ? 0 : Math.clamp(2L * stepsToSkip, 1, MAX_SKIPPED_STEPS);
@@ -104,7 +105,7 @@ final class Bases {
 
     private void upload(Attempt attempt, ArchivedLog.State state, long minIndex) {
         try (BaseUpload base = BaseUpload.open(member, waiter, state, minIndex)) {
-            attempt.result.complete(base.putInto(store, attempt.readBytes::addAndGet));
+            attempt.result.complete(base.putInto(store, Piece.Kind.BASE, attempt.readBytes::addAndGet));
         } catch (IOException | RuntimeException | Error e) {
             attempt.result.completeExceptionally(e);
         }

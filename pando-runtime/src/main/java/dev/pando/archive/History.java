@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 final class History {
     private static final Comparator<Piece> ORDER = Comparator.comparingLong(Piece::firstIndex)
             .thenComparingLong(Piece::lastIndex)
-            .thenComparingLong(Piece::firstDateMs);
+            .thenComparingLong(Piece::firstDateMs)
+            .thenComparing(Piece::kind);
 
     final ClusterId cluster;
     /** In the order of their first indexes, as are the runs. */
@@ -105,6 +106,11 @@ final class History {
     /** Returns the oldest base. An interrupted deletion may have left runs before it, which count only without one. */
     private Piece oldest() {
         return bases.isEmpty() ? runs.getFirst() : bases.getFirst();
+    }
+
+    /** Returns false once retention has deleted anything. */
+    boolean hasItsBeginning() {
+        return oldest().kind() == Piece.Kind.FIRST_BASE;
     }
 
     long firstIndex() {

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * One object of an archive. Its name holds everything that planning needs, so that one listing replaces many reads.
@@ -20,11 +21,14 @@ import java.util.regex.Pattern;
  */
 public record Piece(Kind kind, ClusterId cluster, long firstIndex, long firstDateMs, Last last, long bytes) {
     private static final Pattern FOLDER = Pattern.compile("[0-9a-f]{32}");
-    private static final Pattern NAME = Pattern.compile(
-            "([0-9a-f]{32})/(0\\d{18})-(0\\d{18})-(\\d{1,18})-(\\d{1,18})-(\\d{1,18})-([0-9a-f]{8})\\.(run|backup\\.gz)");
+    private static final Pattern NAME =
+            Pattern.compile("([0-9a-f]{32})/(0\\d{18})-(0\\d{18})-(\\d{1,18})-(\\d{1,18})-(\\d{1,18})-([0-9a-f]{8})\\."
+                    + "(run|backup\\.gz|first\\.backup\\.gz)");
 
     /** What an object holds. */
     public enum Kind {
+        /** The base with which a history has begun. While it exists, nothing has expired. */
+        FIRST_BASE("first.backup.gz"),
         /** An ordinary backup, compressed with gzip. */
         BASE("backup.gz"),
         /** Consecutive entries in the {@link RunFormat}. */
@@ -34,6 +38,13 @@ public record Piece(Kind kind, ClusterId cluster, long firstIndex, long firstDat
 
         Kind(String extension) {
             this.extension = extension;
+        }
+
+        private static Kind of(String extension) {
+            return Stream.of(values())
+                    .filter(kind -> kind.extension.equals(extension))
+                    .findAny()
+                    .orElseThrow();
         }
     }
 
@@ -54,8 +65,8 @@ public record Piece(Kind kind, ClusterId cluster, long firstIndex, long firstDat
         }
     }
 
-    static Piece base(ClusterId cluster, Last last, long bytes) {
-        return new Piece(Kind.BASE, cluster, last.index(), last.dateMs(), last, bytes);
+    static Piece base(Kind kind, ClusterId cluster, Last last, long bytes) {
+        return new Piece(kind, cluster, last.index(), last.dateMs(), last, bytes);
     }
 
     static boolean isFolder(String name) {
@@ -73,7 +84,7 @@ public record Piece(Kind kind, ClusterId cluster, long firstIndex, long firstDat
         if (!name.matches()) {
             return Optional.empty();
         }
-        Kind kind = name.group(8).equals(Kind.RUN.extension) ? Kind.RUN : Kind.BASE;
+        Kind kind = Kind.of(name.group(8));
         Last last = new Last(
                 number(name, 3), number(name, 5), number(name, 6), Integer.parseUnsignedInt(name.group(7), 16));
         ClusterId cluster = ClusterId.parse(name.group(1));
@@ -102,8 +113,8 @@ public record Piece(Kind kind, ClusterId cluster, long firstIndex, long firstDat
         return last.index();
     }
 
-    boolean isBase() {
-        return kind == Kind.BASE;
+    public boolean isBase() {
+        return kind != Kind.RUN;
     }
 
     Archive.Point end() {

@@ -147,11 +147,12 @@ final class PointSearch {
         }
     }
 
-    /** Retention may have deleted the target from the history that was meant, and left it in an old trial's. */
+    /** Retention may have deleted the target from the history that was meant, and left it in another one. */
     private void requireNoExpiry(Archive.Point found) {
         for (History history : histories) {
             boolean isOther = !history.cluster.equals(found.cluster());
-            if (isOther && beginsAfterTarget(history) && !descendsFrom(history.cluster, found.cluster())) {
+            boolean wasRestoredLater = history.hasItsBeginning() && descendsFrom(history.cluster, found.cluster());
+            if (isOther && beginsAfterTarget(history) && !wasRestoredLater) {
                 throw new IllegalArgumentException("In the archive " + location + ", the point " + target.text()
                         + " may have expired from the history of cluster " + history.cluster + ". Another cluster has"
                         + " the point, as " + found + ". " + describeSpans(histories));

@@ -61,6 +61,11 @@ final class ArchiveMutants {
                                     "archive/ArchiveStart", "refuseRepeat(location, histories, target, point)", "null"))
                     .ruleTestsAlone(REAL_STARTS),
             Mutant.of(
+                            "archive-restores-an-abandoned-history",
+                            "A point that has expired is taken from the cluster's ancestor, which kept running.",
+                            RAFT.edit("archive/PointSearch", "history.hasItsBeginning() && ", ""))
+                    .ruleTestsAlone(REAL_STARTS),
+            Mutant.of(
                             "archive-misses-the-last-entries",
                             "A member that closes does not upload its last entries.",
                             RAFT.edit("runtime/local/MemberCloser", "archive.finish();", ""))

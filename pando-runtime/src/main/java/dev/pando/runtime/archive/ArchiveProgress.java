@@ -291,7 +291,7 @@ public final class ArchiveProgress implements ArchivedLog {
     @Override
     public void onArchived(Piece end) {
         node.executeUnlessStopped(() -> {
-            if (end.kind() == Piece.Kind.BASE && end.last().index() > archivedIndex) {
+            if (end.isBase() && end.last().index() > archivedIndex) {
                 baseNanos = node.loop().nanoTime();
             }
             advance(end.last().index(), end.last().timeMs());
