@@ -2,6 +2,7 @@ package dev.pando;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.pando.testsupport.RealClock;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -257,10 +259,18 @@ final class ArchiveTest extends ArchiveFixture {
                 .hasMessageContaining("within the data directory");
         assertThatThrownBy(() -> options("a").archive(file.toString()).start(":0"))
                 .hasMessageContaining("cannot be read");
-        assertThatThrownBy(() -> options("a").archive("s3://bucket/shop").start(":0"))
-                .hasMessageContaining("dev.pando:pando-s3");
         assertThatThrownBy(() -> options("a").host(":0", name -> Raft.options()))
                 .hasMessageContaining("cannot have an archive");
+        assertThat(dir.resolve("a/identity")).doesNotExist();
+    }
+
+    @Test
+    void bucketWithoutTheModuleFailsTheStart() {
+        // The mutants' class path has the module, which would contact AWS.
+        assumeThat(ServiceLoader.load(ArchiveStore.Provider.class)).isEmpty();
+
+        assertThatThrownBy(() -> options("a").archive("s3://bucket/shop").start(":0"))
+                .hasMessageContaining("dev.pando:pando-s3");
         assertThat(dir.resolve("a/identity")).doesNotExist();
     }
 

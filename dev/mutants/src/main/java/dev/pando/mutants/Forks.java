@@ -87,6 +87,7 @@ final class Forks implements AutoCloseable {
                 "-XX:TieredStopAtLevel=" + (task.isShort() ? 1 : 4),
                 "-Djava.io.tmpdir=" + folder,
                 "-Djava.net.preferIPv4Stack=true",
+                "-Daws.disableEc2Metadata=true",
                 "-Dorg.slf4j.simpleLogger.defaultLogLevel=off",
                 "-cp",
                 String.join(File.pathSeparator, path),
