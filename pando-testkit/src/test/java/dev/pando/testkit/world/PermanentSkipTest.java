@@ -11,6 +11,7 @@ import dev.pando.Codec;
 import dev.pando.Consistency;
 import dev.pando.Readiness;
 import dev.pando.internal.format.MachineIds;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -81,14 +82,19 @@ final class PermanentSkipTest extends BuildsScenario {
         assertSameAsTheOthers(third);
     }
 
-    @Test
-    void clusterThatRestartsBeforeItsSnapshotSkipsTheCommand() {
+    /** With several members, a snapshot also waits for the comparison of their results. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void clusterThatRestartsBeforeItsSnapshotSkipsTheCommand(int size) {
+        all.subList(size, all.size())
+                .forEach(machine -> cluster.await(member(machine).leaveAsync()));
+        List<SimulatedMachine> remaining = all.subList(0, size);
         requestSkipAfter(8);
         long before = member(first).status().commitIndex();
         cluster.runUntil(() -> member(first).status().commitIndex() > before, 1_000, "the commit of the skip");
-        all.forEach(SimulatedMachine::kill);
+        remaining.forEach(SimulatedMachine::kill);
 
-        all.forEach(machine -> cluster.restart(machine, Build.CORRECTED));
+        remaining.forEach(machine -> cluster.restart(machine, Build.CORRECTED));
 
         assertSameAsTheOthers(first);
     }
