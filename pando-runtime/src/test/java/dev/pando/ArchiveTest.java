@@ -2,7 +2,7 @@ package dev.pando;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pando.testsupport.RealClock;
 import java.io.IOException;
@@ -267,7 +267,7 @@ final class ArchiveTest extends ArchiveFixture {
     @Test
     void bucketWithoutTheModuleFailsTheStart() {
         // The mutants' class path has the module, which would contact AWS.
-        assumeThat(ServiceLoader.load(ArchiveStore.Provider.class)).isEmpty();
+        assumeTrue(ServiceLoader.load(ArchiveStore.Provider.class).findFirst().isEmpty());
 
         assertThatThrownBy(() -> options("a").archive("s3://bucket/shop").start(":0"))
                 .hasMessageContaining("dev.pando:pando-s3");
