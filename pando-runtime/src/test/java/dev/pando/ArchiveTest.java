@@ -222,7 +222,7 @@ final class ArchiveTest extends ArchiveFixture {
         copy(dir.resolve("other"), archive());
 
         assertThatThrownBy(() -> options("new").restoreTo("latest").start(":0"))
-                .hasMessageContaining("Two copies of cluster");
+                .hasMessageContainingAll("Two copies of cluster", "has another entry");
         assertThat(problems()).isNotEmpty().allMatch(problem -> problem.contains("Two copies"));
     }
 
