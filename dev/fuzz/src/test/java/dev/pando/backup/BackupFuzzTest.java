@@ -69,8 +69,8 @@ final class BackupFuzzTest {
                     new Proposal(kind, at, at, 0, payload)));
         }
         byte[] backup = write(point, bytes, entries);
-        if (entries.isEmpty()) {
-            return;
+        if (entries.isEmpty() || BackupFormat.isPolicyRecord(entries.getLast())) {
+            return; // before the trailer, the policy record is no entry
         }
         try (BackupReader reader = BackupReader.open(new Bytes(backup))) {
             assertThat(reader.snapshot()).isEqualTo(point);

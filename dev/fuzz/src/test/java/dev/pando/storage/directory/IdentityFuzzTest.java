@@ -13,6 +13,9 @@ import java.util.zip.CRC32C;
 final class IdentityFuzzTest {
     private static final Path PATH = Path.of("identity");
 
+    /** What a line counts as. The decoder compares it with each name, and the fuzzer allocates for each comparison. */
+    private static final int BYTES_PER_LINE = 512;
+
     @FuzzTest
     void decodeIdentity(byte[] bytes) throws Exception {
         String text = new String(bytes, UTF_8);
@@ -20,7 +23,7 @@ final class IdentityFuzzTest {
         CRC32C crc = new CRC32C();
         crc.update(titled.getBytes(UTF_8));
         byte[] corrected = (titled + "crc %08x\n".formatted(crc.getValue())).getBytes(UTF_8);
-        Allocation.bounded(bytes.length, () -> {
+        Allocation.bounded(bytes.length + BYTES_PER_LINE * (int) text.lines().count(), () -> {
             decode(bytes);
             decode(corrected);
         });
