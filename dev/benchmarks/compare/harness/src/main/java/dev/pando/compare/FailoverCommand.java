@@ -82,8 +82,10 @@ final class FailoverCommand implements Callable<Integer> {
     /** Measures one failover, and returns the old leader. */
     private int failOver(Peer peer) throws Exception {
         long applied = members.stream().mapToLong(MemberProcess::applied).max().orElseThrow();
-        Await.until("all members to catch up", CATCH_UP, () -> members.stream()
-                .allMatch(member -> member.applied() > applied));
+        Await.until(
+                "all members to catch up",
+                CATCH_UP,
+                () -> members.stream().allMatch(member -> member.applied() > applied));
         int leader = leader();
         ObjectNode result = options.header("failover").put("signal", signal.name());
         try (Signaller signaller = new Signaller(signal, members.get(leader).pid());
@@ -108,8 +110,10 @@ final class FailoverCommand implements Callable<Integer> {
                         .get(FAILOVER.toSeconds(), TimeUnit.SECONDS);
                 put(result, "client", ended - began, peer);
             }
-            Await.until("a new leader to acknowledge an append", FAILOVER, () -> firstAck(others)
-                    .isPresent());
+            Await.until(
+                    "a new leader to acknowledge an append",
+                    FAILOVER,
+                    () -> firstAck(others).isPresent());
             put(result, "failover", firstAck(others).orElseThrow() - began, peer);
         }
         options.emit(result);

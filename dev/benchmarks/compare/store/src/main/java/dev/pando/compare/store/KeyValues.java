@@ -39,8 +39,9 @@ final class KeyValues extends RocksStateMachine<byte[], byte[], Long, byte[]> {
     /** Writes the initial state once, in key order, so that its files move to the last level without a rewrite. */
     static void createSeed(Path seed, Path scratch, long keys) throws Exception {
         try (KeyValues store = new KeyValues(
-                Files.createDirectories(scratch), (family, options) -> options.setWriteBufferSize(SEED_BUFFER_BYTES)
-                        .setLevel0FileNumCompactionTrigger(1))) {
+                Files.createDirectories(scratch),
+                (family, options) ->
+                        options.setWriteBufferSize(SEED_BUFFER_BYTES).setLevel0FileNumCompactionTrigger(1))) {
             for (long key = 0; key < keys; key++) {
                 store.put(command(key));
             }

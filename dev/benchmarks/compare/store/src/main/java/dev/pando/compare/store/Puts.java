@@ -22,12 +22,11 @@ final class Puts implements Child.Handler {
 
     @Override
     public Object handle(String request, String argument) throws InterruptedException {
-        Object response =
-                switch (request) {
-                    case "put" -> closedLoop(Long.parseLong(argument), Long.MAX_VALUE);
-                    case "put-for" -> closedLoop(Long.MAX_VALUE, TimeUnit.SECONDS.toNanos(Long.parseLong(argument)));
-                    default -> throw new IllegalArgumentException("Unknown request: " + request);
-                };
+        Object response = switch (request) {
+            case "put" -> closedLoop(Long.parseLong(argument), Long.MAX_VALUE);
+            case "put-for" -> closedLoop(Long.MAX_VALUE, TimeUnit.SECONDS.toNanos(Long.parseLong(argument)));
+            default -> throw new IllegalArgumentException("Unknown request: " + request);
+        };
         if (failure != null) {
             throw new IllegalStateException("A put failed.", failure);
         }
