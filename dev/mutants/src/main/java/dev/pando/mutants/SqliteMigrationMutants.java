@@ -28,7 +28,7 @@ final class SqliteMigrationMutants {
             Mutant.of(
                     "transaction-migration-rebuild-cascades",
                     "Rebuilding a table deletes the rows that refer to it.",
-                    SQLITE.edit("internal/migration/Script", "|| mayRebuildTable(tokens)", "")),
+                    SQLITE.edit("internal/transactional/ForeignKeyCheck", "&& (sql.isDml() || !isMigration)", "")),
             Mutant.of(
                     "transaction-migration-leaves-orphans",
                     "A migration violates a foreign key.",
