@@ -87,8 +87,8 @@ final class RecordedSqlMutants {
                     "FTS3 and FTS4 make each generated key 0.",
                     SQLITE.edit("internal/transactional/engine/FullTextBuffers", "scratch.setLastRowId(ofWrite);", "")),
             Mutant.of(
-                    "transaction-sql-full-text-option-stays-cached",
-                    "The leader ranks with an option that was rolled back.",
+                    "transaction-sql-full-text-option-goes-unnoticed",
+                    "An unsafe option is accepted, and SQLite before 3.55 keeps an option that was rolled back.",
                     SQLITE.edit(
                             "internal/transactional/engine/SqlClassifier",
                             "configTableOf(tokens).ifPresent(names::add);",
