@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.pando.testkit.plan.PlanGenerator;
+import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,14 +30,17 @@ final class WitnessSeedsTest {
         assertThat(Simulation.run(OPTIONS, SEED)).isEqualTo(result);
     }
 
-    /** In this seed, a host loses power just after its member has closed, and so loses the last commit index. */
     @Test
     @Tag("slow")
-    void powerLossAfterAGracefulCloseIsNoViolation() {
-        SimulationOptions options =
-                SimulationOptions.DEFAULT.members(3, 5).witnesses(1).operationsPerSecond(60);
+    void clusterWithAWitnessIsUpgraded() {
+        Optional<SimulationResult> upgrade = LongStream.range(1, 100)
+                .filter(seed -> PlanGenerator.generate(OPTIONS, seed).olderPerMille() > 0)
+                .mapToObj(seed -> Simulation.run(OPTIONS, seed))
+                .filter(result -> result.reached().containsKey("LEVEL_RAISED"))
+                .findFirst();
 
-        assertThat(Simulation.run(options, 11800922).violation()).isNull();
+        assertThat(upgrade).isPresent();
+        assertThat(upgrade.get().violation()).isNull();
     }
 
     @Test

@@ -105,9 +105,6 @@ public final class PlanGenerator {
     }
 
     private static int olderPerMille(SimulationOptions options, SeededRandom random) {
-        if (options.witnesses() > 0) {
-            return 0; // no witness can join the older version
-        }
         boolean isUpgraded =
                 random.happens(TWO_VERSIONS_PER_MILLE) && !options.faults().isEmpty();
         return isUpgraded ? random.nextInt(100, 600) : 0;

@@ -450,7 +450,7 @@ public enum Situation {
         if (withOperator) {
             return isGoalWithOperator(false);
         }
-        return OF_WITNESSES.contains(this) || (canOccurWith(use) && this != OLDER_VERSION_REFUSED);
+        return OF_WITNESSES.contains(this) || canOccurWith(use);
     }
 
     /** Returns whether this situation can occur in a single cluster of full members with the given use of the log. */

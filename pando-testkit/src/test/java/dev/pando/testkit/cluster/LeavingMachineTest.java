@@ -2,9 +2,6 @@ package dev.pando.testkit.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pando.MemberEvent;
-import dev.pando.RaftOptions;
-import dev.pando.runtime.local.LocalMember;
 import dev.pando.storage.StorageException;
 import dev.pando.storage.directory.DataDirectory;
 import dev.pando.testkit.Violation;
@@ -15,11 +12,10 @@ import dev.pando.testkit.world.World;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 /** Checks the simulator's record of a machine whose member leaves. The simulator restarts each machine with a join. */
-final class LeavingMachineTest implements Cluster.Host {
+final class LeavingMachineTest {
     private static final long SECOND = 1_000_000_000;
     private static final long STEP_NANOS = 10_000;
 
@@ -27,7 +23,7 @@ final class LeavingMachineTest implements Cluster.Host {
     private final World world = new World(/* seed= */ 1);
     private final ClusterHistory history = new ClusterHistory(violations::add);
     private final Cluster cluster =
-            new Cluster(world, 0, 0, history, this, new SituationCounter(situation -> {}), violations::add);
+            new Cluster(world, 0, 0, history, new QuietHost(), new SituationCounter(situation -> {}), violations::add);
 
     @Test
     void memberThatIsKilledAfterStoringItsRemovalDoesNotJoinAgain() throws StorageException {
@@ -54,26 +50,4 @@ final class LeavingMachineTest implements Cluster.Host {
         Path directory = Path.of("/" + machine.host());
         return DataDirectory.identityIn(machine.disk(), directory).orElseThrow().isOver();
     }
-
-    @Override
-    public RaftOptions options(SimulatedMachine machine, RaftOptions base) {
-        return base;
-    }
-
-    @Override
-    public boolean isExpected(MemberEvent divergence) {
-        return false;
-    }
-
-    @Override
-    public void started(SimulatedMachine machine, LocalMember member, Executor executor) {}
-
-    @Override
-    public void ended(SimulatedMachine machine) {}
-
-    @Override
-    public void stopped(SimulatedMachine machine) {}
-
-    @Override
-    public void noted(SimulatedMachine machine, String what) {}
 }
