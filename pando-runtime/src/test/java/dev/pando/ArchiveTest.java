@@ -166,7 +166,8 @@ final class ArchiveTest extends ArchiveFixture {
             case "truncated" -> Files.write(object, Arrays.copyOf(bytes, bytes.length - 3));
             case "empty" -> Files.write(object, new byte[0]);
             default -> {
-                bytes[bytes.length / 2] ^= 4;
+                // This bit is in the checksum of gzip. With another bit flipped, the content may stay the same.
+                bytes[bytes.length - 8] ^= 4;
                 Files.write(object, bytes);
             }
         }
