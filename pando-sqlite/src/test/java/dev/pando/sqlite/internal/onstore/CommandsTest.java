@@ -100,6 +100,7 @@ final class CommandsTest {
 
     @Test
     void fullDatabaseIsNoRejectionEvenIfTheHandlerCatchesIt() {
+        db.close(); // an open store keeps its file read-only for other writers
         try (Links links = new Links(db)) {
             Writer writer = new Writer(links, db.directory().resolve(DatabaseFiles.DATA));
             writer.link.set("max_page_count = 1");

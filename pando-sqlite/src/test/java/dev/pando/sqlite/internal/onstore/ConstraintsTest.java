@@ -130,6 +130,7 @@ final class ConstraintsTest {
     @ParameterizedTest
     @MethodSource("routes")
     void fullDiskFailsTheMemberInEachEditionEvenIfTheHandlerCatchesIt(Route route) {
+        db.close(); // an open store keeps its file read-only for other writers
         try (Links links = new Links(db)) {
             Writer writer = new Writer(links, dir.resolve(DatabaseFiles.DATA));
             writer.link.set("max_page_count = 1");
