@@ -566,15 +566,6 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
                         || (committed.isReplica(member.id()) && mayBeReplicas.contains(machine)));
     }
 
-    /** Returns whether a machine runs a voter, and all other voters are witnesses. */
-    public boolean isOnlyFullVoter(SimulatedMachine machine) {
-        List<String> fullVoters = committedConfiguration().voters().stream()
-                .filter(voter -> !voter.isWitness())
-                .map(Server::address)
-                .toList();
-        return fullVoters.equals(List.of(machine.address()));
-    }
-
     private static Set<MemberId> ids(List<Peer> peers) {
         return peers.stream().map(Peer::id).collect(toSet());
     }

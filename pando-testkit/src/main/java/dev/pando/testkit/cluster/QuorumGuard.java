@@ -172,12 +172,22 @@ public final class QuorumGuard {
      * outvoted, or waits for a replacement itself. An outvoted member has no state to return to, and does not count.
      */
     public boolean isReplacementStranded(MemberId id, Predicate<SimulatedMachine> isReplacing) {
-        boolean hasSource = cluster.committedConfiguration().voters().stream()
-                .filter(voter -> !voter.isWitness() && !isOutvoted(voter.id()))
-                .flatMap(voter -> Stream.ofNullable(history.member(voter.id())))
-                .anyMatch(voter -> !isGone(voter) && !isReplacing.test(voter.machine()));
+        boolean hasSource =
+                remainingFullVoters().anyMatch(voter -> !isOutvoted(voter.id()) && !isReplacing.test(voter.machine()));
         boolean hasLoss = history.members().stream().anyMatch(this::isGone);
         return hasLoss && !hasSource && !isOutvoted(id);
+    }
+
+    /** Returns whether a machine runs a voter, and every other voter is a witness or lost. */
+    public boolean isLastFullVoter(SimulatedMachine machine) {
+        return remainingFullVoters().map(MemberHistory::machine).toList().equals(List.of(machine));
+    }
+
+    private Stream<MemberHistory> remainingFullVoters() {
+        return cluster.committedConfiguration().voters().stream()
+                .filter(voter -> !voter.isWitness())
+                .flatMap(voter -> Stream.ofNullable(history.member(voter.id())))
+                .filter(voter -> !isGone(voter));
     }
 
     /** A member that runs with corrupt data counts as lost for a quorum, but may still serve its state. */

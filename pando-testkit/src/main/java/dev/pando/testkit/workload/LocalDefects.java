@@ -177,7 +177,8 @@ public final class LocalDefects {
 
     /** As the halt's message says, a member that awaits a snapshot needs a restart too if no other member can lead. */
     private boolean needsRestart(SimulatedMachine host, MachineStatus halted) {
-        return Remedy.ofText(halted.remedy()) == Remedy.RESTART || cluster.isOnlyFullVoter(host);
+        return Remedy.ofText(halted.remedy()) == Remedy.RESTART
+                || cluster.quorumGuard().isLastFullVoter(host);
     }
 
     /**
