@@ -79,6 +79,9 @@ public final class DivergenceDetector {
     /** Whether that time has yet to pass for the first time. Only until then do other members' records count. */
     private boolean isStarting = true;
 
+    /** The commit index at the end of the first catch-up; 0 until then. This member has missed no later command. */
+    private long missedIndex;
+
     /** The applied index at the start of the last round, if that left nothing to send or report; otherwise -1. */
     private long settledIndex = -1;
     /** The applied index at which the checksums were last trimmed. */
@@ -125,6 +128,8 @@ public final class DivergenceDetector {
             List<MemberId> reconnected,
             List<MemberId> ready,
             Map<MemberId, Long> replacedIndexes,
+            long ownReplacedIndex,
+            long missedIndex,
             boolean isAlarmRaised,
             boolean isStarting,
             boolean isOverdue) {
@@ -262,6 +267,9 @@ public final class DivergenceDetector {
     public void tick(long appliedIndex) {
         long now = node.loop().nanoTime();
         boolean mayCompare = catchUp.hasCaughtUpOnce();
+        if (mayCompare && missedIndex == 0) {
+            missedIndex = node.core().commitIndex();
+        }
         if (mayCompare && now - confirmByNanos >= 0) {
             isStarting = false;
         }
@@ -288,6 +296,8 @@ public final class DivergenceDetector {
                 List.copyOf(reconnected),
                 readyMembers(),
                 partners.stream().collect(Collectors.toMap(member -> member, alarm::replacedIndexOf)),
+                alarm.replacedIndexOf(node.self()),
+                missedIndex,
                 alarm.isRaised(),
                 isStarting,
                 !isConfirmed && now - confirmByNanos >= 0);
@@ -416,7 +426,6 @@ public final class DivergenceDetector {
             }
         }
         List<Addressed> toSend = new ArrayList<>();
-        long replacedIndex = input.replacedIndexes().getOrDefault(node.self(), 0L);
         for (EarlierRuns runs : earlierRuns.values()) {
             if (!input.isStarting() || input.isAlarmRaised()) {
                 runs.forgetReceived();
@@ -426,7 +435,8 @@ public final class DivergenceDetector {
             }
             input.reconnected().forEach(runs::resendTo);
             for (MemberId member : input.isAlarmRaised() ? List.<MemberId>of() : input.ready()) {
-                runs.takeUnsent(member, replacedIndex).forEach(packet -> toSend.add(new Addressed(member, packet)));
+                runs.takeUnsent(member, input.ownReplacedIndex())
+                        .forEach(packet -> toSend.add(new Addressed(member, packet)));
             }
         }
         return toSend;
@@ -443,7 +453,7 @@ public final class DivergenceDetector {
             instances.diverged(machine.own(), Divergence.describeOwn(wrong));
         }
         if (runs != null && !machine.isContradicted()) { // a difference from a running member raises the alarm instead
-            replaceIfChanged(machine.own(), runs);
+            replaceIfChanged(machine.own(), runs, input.missedIndex());
         }
         if (runs != null && (hasSupport || input.isOverdue())) {
             runs.markChecked();
@@ -451,8 +461,8 @@ public final class DivergenceDetector {
         return hasSupport;
     }
 
-    private void replaceIfChanged(ResultChecksums instance, EarlierRuns runs) {
-        String finding = runs.contradiction();
+    private void replaceIfChanged(ResultChecksums instance, EarlierRuns runs, long missedIndex) {
+        String finding = runs.contradiction(missedIndex);
         if (finding != null) {
             runs.revert();
             instances.changedResults(instance, finding);

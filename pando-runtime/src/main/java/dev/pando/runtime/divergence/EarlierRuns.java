@@ -81,12 +81,18 @@ final class EarlierRuns {
         return agreeing;
     }
 
-    /** Returns a sentence on how a record contradicts a command that is new to this member; null if none does. */
-    @Nullable String contradiction() {
+    /**
+     * Returns a sentence on how a record contradicts a command that this member has missed; null if none does.
+     *
+     * @param missedIndex the last entry of this member's catch-up. The result of a later command is no replay, so a
+     *     record that differs there may itself be wrong, and would halt every voter that has just started
+     */
+    @Nullable String contradiction(long missedIndex) {
         for (Map.Entry<MemberId, PeerComparison> record : received.entrySet()) {
             Mismatch mismatch = record.getValue().firstMismatch();
             long recordedIndex = record.getValue().peerInstance(); // a difference in later commands raises the alarm
-            if (mismatch != null && mismatch.toIndex() > recorder.ownIndex() && mismatch.fromIndex() <= recordedIndex) {
+            long lastIndex = Math.min(recordedIndex, missedIndex);
+            if (mismatch != null && mismatch.toIndex() > recorder.ownIndex() && mismatch.fromIndex() <= lastIndex) {
                 return "It has changed " + mismatch.describe() + ", which member "
                         + record.getKey().brief() + " recorded before its restart.";
             }
