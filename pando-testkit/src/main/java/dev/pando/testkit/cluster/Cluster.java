@@ -729,7 +729,8 @@ public final class Cluster implements SimulatedMachine.Owner, FaultTargets {
         }
         boolean isDamaged =
                 disks.hasCorruption(machine) || (disks.wasCorrupted(machine) && MemberBootstrap.isRepairable(refusal));
-        if (isDamaged && isUnusable) {
+        boolean awaitsSpace = disks.isFull(machine) && !MemberBootstrap.isRepairable(refusal);
+        if (isDamaged && isUnusable && !awaitsSpace) {
             reached.reached(Situation.DAMAGE_FOUND);
             repair(machine, refusal);
         } else if (!disks.hasTrouble(machine)) {
